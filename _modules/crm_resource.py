@@ -70,19 +70,3 @@ def comes_up(resource, node, timeout=600):
     CLI Example: ``salt 'cms2*' crm_resource.comes_up cloudera-scm-server cms2``
     """
     return crm_resource.comes_up(resource, node, timeout)
-
-
-def check(resource):
-    """
-    Run a resource's monitor action on this host now, regardless of the state that Pacemaker has recorded.
-
-    resource
-        Id of a primitive.
-
-    Returns ``{'running': bool or None, 'rc': int, 'text': str}``. ``rc`` is the agent's OCF exit code (the
-    codes of LSB scripts are translated): 0 running, 8 running promoted, 7 not running; with any other code,
-    ``running`` is ``None``.
-
-    CLI Example: ``salt 'cms1*' crm_resource.check cloudera-scm-server``
-    """
-    return crm_resource.check(resource)

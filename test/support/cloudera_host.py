@@ -77,7 +77,7 @@ def _family(address):
 class ClouderaHost:
     def __init__(self, root, role, port):
         self.root, self.port = root, port
-        self.volumes, self.declared, self.is_old, self.hangs = {}, {}, False, False
+        self.volumes, self.declared, self.tells_no_needs, self.hangs = {}, {}, False, False
         self.role, self.unit, self.is_lookup_late = role, "", False
         self.entries = {".": {"inode": "2", "changed": 1}}
         self.replaced, self.site = {}, needs_layout.Site()
@@ -210,8 +210,8 @@ class ClouderaHost:
         """By path, whether it is gone since the service's start, or only changed."""
         self.replaced.update(paths)
 
-    def be_old(self):
-        self.is_old = True
+    def tell_no_needs(self):
+        self.tells_no_needs = True
 
     def statvfs(self, path):
         state = self.volumes.get(path, {})
@@ -336,8 +336,8 @@ class World:
         fact = health(cluster, answers=None, survival={"a": {"takes_over": "b", "why": []}})
         fact["service"]["running"] = name == "a"
         fact["needs"] = self.needs[name]
-        if self.hosts[name].is_old:
-            del fact["needs"]
+        if self.hosts[name].tells_no_needs:
+            fact["needs"] = None
         assert answers.problem("cmha_host.health", fact) is None
         return answers.taken("cmha_host.health", fact)
 

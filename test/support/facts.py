@@ -62,6 +62,11 @@ NEEDS = {
     "reach": {"to": "db1.example.com:5432", "fault": None},
     "admission": {"to": "db1.example.com:5432", "refusal": None, "instance": "scm 1700000000"},
     "addresses": ["192.0.2.6"],
+    **dict.fromkeys(("likely", "unit", "late", "descriptors", "running", "has_program")),
+    **dict.fromkeys(("database_change", "moved_name", "reported_name")),
+    "unfinished": [],
+    "failed_at_boot": [],
+    "presented": {},
     "cluster_mounts": [],
     "cluster_addresses": [],
     "dependencies": [],
@@ -105,7 +110,6 @@ _ANSWERS = {
         "adopts": [],
         "protection": {"loopback": None, "disabled_in": None},
         "database": {"host": "db1.example.com", "name": "scm"},
-        "database_in_full": None,
         "needs": NEEDS,
         "watchdog": [],
         "certified": True,
@@ -115,6 +119,10 @@ _ANSWERS = {
         "no_agent": [],
         "misunderstood": [],
         "in_our_maintenance": False,
+        **dict.fromkeys(("lacks_crmsh", "could_heal", "cannot_hold"), False),
+        **dict.fromkeys(("pacemaker_package", "test_mode", "stopped_by_hand")),
+        **{name: [] for name in ("rules_not_loaded", "findings", "rivals", "upgraders")},
+        "start_guard": {"is_on": True, "is_possible": True},
         "paused": None,
     },
     "cmha_host.health": {
@@ -157,11 +165,13 @@ _ANSWERS = {
             "owner": None,
         },
         "answers": True,
-        "broken": None,
+        **dict.fromkeys(("broken", "slow_page", "unasked_page", "failed_start", "planned_work")),
+        **dict.fromkeys(("self_heal", "start_guard", "saved", "ring")),
+        "due_devices": [],
+        "hasty_devices": [],
         "blind_spot": None,
         "protection": {"loopback": None, "disabled_in": None},
         "database": {"host": "db1.example.com", "name": "scm"},
-        "database_in_full": None,
         "needs": NEEDS,
         "roles": None,
         "served": None,
@@ -266,7 +276,6 @@ _ANSWERS = {
     "cmha_host.plan": _PLAN,
     "crm.plan": _PLAN,
     "cmha_restart.effects": _PLAN["effects"],
-    "crm_resource.check": {"running": False, "rc": 7, "text": "not running"},
     "crm.feature_set": "3.16.1",
     "crm.started": ["cms1"],
     "crm_forecast.after_move": ["cms2"],
@@ -305,18 +314,12 @@ def answer(function, **changes):
     return {**good, **changes} if changes else good
 
 
-# What hosts say lately: one of before doesn't have it
-_LATELY = ("twice", "unfenced", "pillar", "disks", "pacemaker", "host")
-
-
 def health(cluster, **changes):
     """
     What a host says of whose pair nothing is wrong, but for the changes. ``cluster`` has what it says of its
     cluster, but for what no test cares for; ``None`` where none runs.
     """
-    good = {
-        name: value for name, value in answer("cmha_host.health").items() if name not in _LATELY
-    }
+    good = {**answer("cmha_host.health"), "pillar": None, "disks": {}, "pacemaker": None}
     quiet = {name: [] for name, value in good.items() if isinstance(value, list)}
     seen = cluster and {**good["cluster"], "fencings": [], **cluster}
     return {**good, **quiet, "device": None, "cluster": seen, **changes}
@@ -344,3 +347,8 @@ NOTHING_WAITS = answer(
 def grains(minion):
     """Those of a host that is none."""
     return {"id": minion, "os_family": "Debian", "oscodename": "bookworm"}
+
+
+def sent(code, text, subject=None):
+    """The finding that a host sends beside a line."""
+    return {"code": code, "text": text, "advice": None, "subject": subject}

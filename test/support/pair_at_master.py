@@ -100,9 +100,12 @@ class Pair:
             "failures": self.failures,
         }
         runs = self.services[host] == "running"
+        hangs = self.hangs if host == "h2" else []
+        stopped = [line for line in hangs if line.endswith("it is stopped")]
         return facts.health(
             cluster if host in self.running else None,
-            hangs=self.hangs if host == "h2" else [],
+            hangs=hangs,
+            findings=[facts.sent("daemon-stopped", line, line.split()[0]) for line in stopped],
             service={"running": runs, "text": "", "every": 30, "owner": None},
             answers=runs,
             unable=self.unable.get(host, []),

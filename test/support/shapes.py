@@ -2,7 +2,7 @@
 
 from _cmha.master.answers import SHAPES, TIME, EachOf, Lately, Text
 
-NEEDS = SHAPES["cmha_host.health"]["needs"].shape[0]
+NEEDS = SHAPES["cmha_host.health"]["needs"][0]
 
 
 def undeclared(value, shape, path=""):

@@ -96,7 +96,6 @@ def _wait_until_served(
         for answer in answers.values():
             if isinstance(answer, Interrupted):
                 raise answer
-        # a host of an earlier release has no such function
         faults = {host: each["fault"] for host, each in answers.items() if isinstance(each, dict)}
         if not checks.is_served(faults):
             own = client_check.fault(address_of(pair), _AFTER_A_FAULT)

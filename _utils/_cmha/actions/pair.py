@@ -14,7 +14,7 @@ from _cmha.checks import status as cmha_status
 from _cmha.master import arguments as cmha_typed
 from _cmha.master import batching as cmha_together
 from _cmha.master import progress
-from _cmha.master.client import HostError, Interrupted, Master
+from _cmha.master.client import HostError, Interrupted, Master, is_outdated
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import known_pause, server_version
 from _cmha.util import refused_logins, tcp
@@ -351,9 +351,9 @@ class Pair:
         if host not in self._mysql_hosts or _LOGIN in (self.pair.get("skipped") or ()):
             return
         met = self.master.ask([host], "cmha_needs.greeting")[host]
-        if isinstance(met, Interrupted):
+        if isinstance(met, Interrupted) or is_outdated(met):
             raise met
-        if not isinstance(met, dict):  # a host of an earlier release can't be asked
+        if not isinstance(met, dict):
             return
         text = f'the database at {met["to"]} refuses {host}: "{met["refusal"]}"'
         advice = (
@@ -545,8 +545,7 @@ class Pair:
         return f"move {self.resource} from {source} to {target}: {outage}"
 
     def move(self, active, target, roles):
-        """Moves the service, and the ``roles`` that it has; returns what the target saw of that. A host of
-        an older release names no roles, and can't wait for any."""
+        """Moves the service, and the ``roles`` that it has; returns what the target saw of that."""
         host = self.host_of[target]
         line = f"move {self.resource} from {active} to {target}"
         with self.step(line, [host]), self.showing_what_is_awaited(host, leaving=active):

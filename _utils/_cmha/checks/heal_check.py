@@ -57,7 +57,7 @@ def for_peer(survey: Survey, unmounted: Collection[str]) -> Survey:
     }
     needs = {**needs, "directories": directories}
     if server := needs["server"]:
-        needs["server"] = {**server, "password": None, "password_v2": None, "variables": {}}
+        needs["server"] = {**server, "password": None, "variables": {}}
         if trial := server.get("java_trial"):
             needs["server"]["java_trial"] = {**trial, "words": None}
     return {**survey, "needs": needs}

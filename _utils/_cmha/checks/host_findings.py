@@ -1,9 +1,8 @@
 """
 The findings in a host's answer to ``cmha_host.health`` or ``cmha_host.fitness``.
 
-A host says its faults as lines, each kind in a field of its own, which every release of the master reads. In
-``findings`` it adds the code and the advice of each line. A host that has not been synced since an update
-sends lines alone.
+A host says its faults as lines, each kind in a field of its own. In ``findings`` it adds the code and the
+advice of each line.
 """
 
 from __future__ import annotations
@@ -20,6 +19,14 @@ from _cmha.util.advised import Advised
 from _cmha.util.findings import WARNING, Finding
 from _cmha.util.host_facts import SentFinding
 
+# By field, the code of a line that comes without a finding
+_GENERAL_CODES = {
+    "hangs": "daemon-unreachable",
+    "recovers": "daemon-missing",
+    "survival": "failover-blocked",
+    "drift": "pillar-drift",
+}
+
 
 def read(
     answer: Mapping[str, Any], field: str, lines: Iterable[str] | None = None
@@ -28,7 +35,7 @@ def read(
     sent = from_json(answer.get("findings", ()))
     of_line = {finding.line: finding for finding in sent}
     return [
-        of_line.get(line) or lines_without_code.to_finding(field, line)
+        of_line.get(line) or lines_without_code.from_line(_GENERAL_CODES[field], WARNING, line)
         for line in (answer.get(field, ()) if lines is None else lines)
     ]
 

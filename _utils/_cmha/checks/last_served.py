@@ -14,7 +14,7 @@ Served = dict[str, Any]
 
 
 def of_host(note: LastServed | None) -> Served:
-    """A node's entry in the field ``served``, from ``cmha_served.seen``. An older host sends none."""
+    """A node's entry in the field ``served``, from ``cmha_served.seen``."""
     note = note or {"last": None, "never": False, "since": 0, "changed": None, "unchecked": []}
     return {
         "state": "served" if note["last"] else "never" if note["never"] else "unknown",

@@ -147,8 +147,6 @@ class _Look:
     def _is_upgrading(self, node: str) -> bool:
         if not self._is_paused or self._pair["role"] != "server":
             return False
-        if "planned_work" not in self._facts[node]:  # an older host can't tell
-            return True
         notes: Notes = {"holder": node, "versions": {}, "has_changed": False}
         if self._mark:
             notes["versions"] = self._mark["versions"]

@@ -192,7 +192,7 @@ def _judge(
     *,
     is_active: bool = False,
 ) -> list[Finding]:
-    in_use = roles.known(cast(roles.Facts, facts))  # none in preflight, as with older hosts
+    in_use = roles.known(cast(roles.Facts, facts))  # none in preflight
     needs = {
         name: needs_agent.without_unused_directories(own, in_use)
         for name, each in facts.items()

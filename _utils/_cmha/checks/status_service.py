@@ -8,7 +8,7 @@ import datetime
 import time
 from functools import partial
 
-from _cmha.checks import lines_without_code, service_state, status_life, stop_by_hand
+from _cmha.checks import service_state, status_life, stop_by_hand
 from _cmha.checks.service_state import Phase
 from _cmha.cloudera import http_check
 from _cmha.pacemaker import crm_mon
@@ -418,7 +418,7 @@ def _why_silent(pair, node, fact, service, mend):
 
 def _wake(pair, node, fact, mend, starts_again):
     """A process that is stopped doesn't end when it is told to: a failover would wait for it for minutes."""
-    process = fact.get("frozen_pid") or lines_without_code.stopped_process(fact["frozen"])
+    process = fact["frozen_pid"]
     if not process:
         return mend
     then = (

@@ -9,7 +9,7 @@ Report = Mapping[str, Any]
 
 
 def is_new_host(report: Report, host: str | None) -> bool:
-    """Its cluster is stopped, and the CIB on its disk doesn't have the service. An older host doesn't say."""
+    """Its cluster is stopped, and the CIB on its disk doesn't have the service."""
     saved = report.get("hosts", {}).get(host, {}).get("saved")
     return bool(saved) and not saved["has_service"]
 

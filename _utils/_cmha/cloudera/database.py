@@ -14,13 +14,11 @@ from _cmha.util.findings import ERROR, Finding
 _KEYS = ("orm.hibernate.connection.url", "db.host", "db.name", "db.type", "db.setupType")
 _FILE = "/etc/cloudera-scm-server/db.properties"
 _LOCAL = re.compile(r"localhost[46]?(\..*)?|ip6-localhost|127\..*|::1|0(:0){6}:1", re.IGNORECASE)
-# What hosts of every release read alike: a value of one word in one line; a URL with one host
+# The plainest ways to name a database: a value of one word in one line; a URL with one host
 _ONE_WORD = re.compile(r"^[ \t]*[\w.]+(?:[ \t]*[=:]|[ \t])[ \t]*(\S+)[ \t\r]*$", re.MULTILINE)
 _PLAIN_URL = re.compile(r"jdbc:\w+://(?:[\w.-]+|\[[0-9A-Fa-f:.]+\])(?::\d+)?/[\w$-]+(?:[?;].*)?")
-# In the place of a host, where a URL names none. Older hosts say it of all but plain URLs.
+# In the place of a host, where a URL names none.
 _BY_URL = "the URL of its connection"
-# The field of a host's answer for a database with ``servers``
-_IN_FULL = "database_in_full"
 # Each gets a thread, and is compared with each of the peer's
 _MOST_SERVERS = 8
 
@@ -61,26 +59,9 @@ def before_options(text):
     return re.split(r"[?;&]|[,:\s]\w+=", text)[0].strip()
 
 
-def without_options(database):
-    """Of what ``named`` returned on an older host, which didn't cut them off."""
-    return database and {
-        **database,
-        **{key: before_options(database[key]) for key in ("host", "name")},
-    }
-
-
-def as_answer(database):
-    """
-    The fields of a host's answer for what ``named`` returned. An older master would compare a database with
-    ``servers`` to what an older host makes of the same file, and find two; so it doesn't get to see it.
-    """
-    is_plain = not database or "servers" not in database
-    return {"database": database if is_plain else None, _IN_FULL: None if is_plain else database}
-
-
 def of_answer(answer):
-    """The reverse of ``as_answer``."""
-    return without_options(answer.get(_IN_FULL) or answer.get("database"))
+    """The database in a host's answer. A host of 202701-3 has one with ``servers`` in a field of its own."""
+    return answer.get("database_in_full") or answer.get("database")
 
 
 def place(database):
@@ -202,10 +183,6 @@ def _at_home(host, database):
 
 def _may_be_same(one, other):
     """Unless it is certain that they are two: a host may have several names."""
-    if _is_from_older_host(one) != _is_from_older_host(other) and any(
-        "servers" in each or each["host"] == _BY_URL for each in (one, other)
-    ):
-        return True
     if len({each["type"] for each in (one, other) if each.get("type")}) > 1:
         return False
     if bool(place(one)) != bool(place(other)) and "type" in one:  # an alias may mean any
@@ -230,10 +207,6 @@ def _may_share_a_server(one, other):
     # A URL is copied, not typed: other hosts in it are another database
     in_urls = "servers" in one and "servers" in other
     return not in_urls or any(_may_be_same_host(*each) for each in candidates)
-
-
-def _is_from_older_host(database):
-    return "type" not in database and "servers" not in database
 
 
 def _may_be_same_name(one, other):

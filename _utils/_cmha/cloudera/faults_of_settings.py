@@ -174,7 +174,7 @@ def _advise_on_properties(host: Host, peer: Host) -> str:
 
 
 def _database(host: Host) -> dict[str, Any] | None:
-    named = host.needs["server"] and database.without_options(host.needs["server"]["database"])
+    named = host.needs["server"] and host.needs["server"]["database"]
     return {**named, "addresses": host.needs["addresses"]} if named else None
 
 
@@ -208,8 +208,7 @@ def other_password(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = host.needs["server"], peer.needs["server"]
     if not own or not other or own["user"] != other["user"]:
         return
-    tags = ((each["password"], each.get("password_v2")) for each in (own, other))
-    if any(map(secret_tags.differ, *tags)):
+    if secret_tags.differ(own["password"], other["password"]):
         text = f"the database user {own['user']} has a different password on {host.name} than on {peer.name}"
         yield Fault(PROPERTIES, text, _advise_on_properties(host, peer))
 
@@ -234,12 +233,10 @@ def other_variables(host: Host, peer: Host) -> Iterator[Fault]:
 
 def other_identity(host: Host, peer: Host) -> Iterator[Fault]:
     """An agent makes a missing uuid anew, and is then another host. The server gives it a cm_guid."""
-    # an older host doesn't follow lib_dir
-    follow = all("lib_dir" in (each.agent or {}) for each in (host, peer))
     by_name = {os.path.basename(path): each for path, each in peer.identity.items()}
     for path, own in host.identity.items():
         directory, name = os.path.split(path)
-        other = by_name.get(name) if follow else peer.identity.get(path)
+        other = by_name.get(name)
         if other and own != other and (own or name == "uuid"):
             text = f"{path} is {own or 'missing'} on {host.name}, and {other} on {peer.name}"
             yield Fault(path, text, f"share {directory}, or copy that file from {peer.name}")

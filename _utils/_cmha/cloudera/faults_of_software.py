@@ -156,11 +156,9 @@ def java_refuses(host: Host) -> Iterator[Fault]:
 
 def _would_reach_java(refusal: str, of_runner: JavaTrial) -> bool:
     """Whether the running server shows that the refused option counts at the next start."""
-    if "passed_on" not in of_runner:  # an older host has an empty list also for what it never saw
-        return bool(of_runner["tolerated"])
     if any(java_options.is_named_in(each, refusal) for each in of_runner.get("left_out", ())):
         return False
-    if any(java_options.is_named_in(each, refusal) for each in of_runner["passed_on"]):
+    if any(java_options.is_named_in(each, refusal) for each in of_runner.get("passed_on", ())):
         return True
     # the refusal has come since a look at the unchanged server
     return of_runner["tolerated"] is not None

@@ -102,7 +102,7 @@ def gather(
     # The tag of a password stands in for a login. It stays here where it would add nothing.
     is_decided = found.get("admission") or (found.get("reach") or {}).get("fault")
     if found.get("server") and (is_decided or "database login" in skipped):
-        found["server"] = {**(found["server"] or {}), "password": None, "password_v2": None}
+        found["server"] = {**(found["server"] or {}), "password": None}
     if found.get("server") and found.get("java trial"):
         found["server"] = {**(found["server"] or {}), "java_trial": found["java trial"]}
     installed = found.get("packages") or packages.Installed({}, [])

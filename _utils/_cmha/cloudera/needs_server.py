@@ -55,9 +55,7 @@ def read_settings(host: HostFiles, key: bytes | None) -> Server:
     return {
         "database": named,
         "user": user,
-        # older hosts read the file as UTF-8, and so agree only on ASCII
-        "password": tag if (password or "").isascii() else None,
-        "password_v2": tag,
+        "password": tag,
         "driver": _driver(host, named.get("type") if named else None, variables),
         "reads_more": bool(_SOURCE.search(host.settings(DEFAULTS))),
         # Cloudera's scripts read no others; options may hold a keystore's password

@@ -28,7 +28,7 @@ class Text:
 
 
 class Lately:
-    """A field that has come lately: a host that isn't synchronised yet doesn't have it."""
+    """A field that may be missing, see ``host_facts``."""
 
     def __init__(self, shape):
         self.shape = shape
@@ -77,7 +77,7 @@ SHAPES = {
         **dict.fromkeys(("conf", "members"), EachOf(str)),
         **dict.fromkeys(("cib", "nodename"), str),
         **dict.fromkeys(("addresses", "at_boot"), _NAMES),
-        "sbd": Lately(EachOf(str)),
+        "sbd": EachOf(str),
         "resolves": EachOf(_NAMES),
         "corosync": (Text(r"[0-9]{1,5}\.\S{1,100}"), None),
     },
@@ -111,9 +111,9 @@ SHAPES = {
     "cmha_causes.why_fenced": OPTIONAL_TEXT,
     "cmha_causes.causes": {
         "booted": TIME,
-        "cib_written": Lately((int, None)),
+        "cib_written": (int, None),
         "logs": EachOf(_LINES),
-        "ends": Lately(dict.fromkeys(("boot", "cluster"), OPTIONAL_TEXT)),
+        "ends": dict.fromkeys(("boot", "cluster"), OPTIONAL_TEXT),
         "service": str,
     },
     "cmha_move.move": {
@@ -128,10 +128,9 @@ SHAPES = {
         "summary": _LINES,
         "warnings": _LINES,
         "effects": [{"action": str, "what": str, "where": str}],
-        "is_predicted": Lately(bool),
+        "is_predicted": bool,
     },
     "cmha_restart.effects": [{"action": str, "what": str, "where": str}],
-    "crm_resource.check": {"running": bool, "rc": int, "text": str},
     "crm.feature_set": (_shape(host_facts.FeatureSet), None),
     "crm.status": {
         "nodes": EachOf({"unclean": bool}),

@@ -15,7 +15,6 @@ from _cmha.checks.lines_without_code import from_line
 from _cmha.master import answers as cmha_answers
 from _cmha.master import batching as cmha_together
 from _cmha.master import bus as cmha_bus
-from _cmha.master import older_hosts
 from _cmha.master import progress as cmha_progress
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import limits, printable, salt_internals, state_returns
@@ -172,8 +171,7 @@ class Master:
             real = {"test": False} if function == "state.apply" else {}
             kwarg = {**self._environment(function), **real, **options}
             how = {"timeout": _SLOW[function]} if function in _SLOW else {}
-            job = functools.partial(self._returned, arguments=arguments, kwarg=kwarg, **how)
-            returned = older_hosts.completed(function, job(hosts, function), job)
+            returned = self._returned(hosts, function, arguments, kwarg=kwarg, **how)
         except cmha_together.NotBegun:
             raise Interrupted(
                 f"interrupted; {function} wasn't started on {' and '.join(hosts)}"

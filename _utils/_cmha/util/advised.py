@@ -1,7 +1,7 @@
 """
 A line that keeps its advice as a field.
 
-Many rules were released as giving lines, so they can't give findings. Their callers still get a text, and
+Many rules give lines, not findings. Their callers still get a text, and
 whoever makes a finding of it needs to read none of its words.
 """
 

@@ -2,7 +2,8 @@
 What a host answers to preflight (``Fitness``), status (``Health``) and the orchestration (``Pending``).
 
 ``master/answers.py`` checks each answer against these types, so Python 3.9 has to evaluate them: no ``|``.
-A new field is ``Lately``: a host that isn't synced yet lacks it, so read it with ``get``.
+A field that is ``Lately`` may be missing, so read it with ``get``: it is new since the last release, or a
+host sends it only where it applies. A host that lacks any other field is told to sync.
 """
 
 # ruff: noqa: UP013  (a small part is one line)
@@ -105,7 +106,6 @@ class Server(TypedDict):
     database: Optional[Database]
     user: Optional[str]
     password: Optional[str]  # a tag to compare, never the password
-    password_v2: Lately[Optional[str]]
     driver: Optional[Driver]
     variables: dict[str, str]
     reads_more: Lately[bool]
@@ -152,34 +152,34 @@ WhileStopped = TypedDict("WhileStopped", {"copies": dict[str, str]})
 
 class Needs(TypedDict):
     packages: dict[str, str]  # Cloudera's, with their versions
-    unfinished: Lately[list[str]]  # those of them that are half installed
+    unfinished: list[str]  # those of them that are half installed
     java: Optional[Java]  # the one that the service would take
     user: Optional[User]  # cloudera-scm
     directories: dict[str, Directory]  # by path
     files: dict[str, File]  # by path
     javas: Lately[Optional[dict[str, Optional[str]]]]  # the major version by home
-    likely: Lately[Optional[dict[str, Optional[str]]]]  # the faults of paths that most sites need
-    unit: Lately[Optional[dict[str, str]]]  # the faults of paths in systemd's units
-    late: Lately[Optional[dict[str, str]]]  # a lookup or a login that hasn't ended in time
-    descriptors: Lately[Optional[dict[str, int]]]  # the size of each CSD
-    running: Lately[Optional[Running]]  # the service's Java, and the host's listeners
-    presented: Lately[dict[str, Time]]  # by address, when the certificate of a TLS port expires
+    likely: Optional[dict[str, Optional[str]]]  # the faults of paths that most sites need
+    unit: Optional[dict[str, str]]  # the faults of paths in systemd's units
+    late: Optional[dict[str, str]]  # a lookup or a login that hasn't ended in time
+    descriptors: Optional[dict[str, int]]  # the size of each CSD
+    running: Optional[Running]  # the service's Java, and the host's listeners
+    presented: dict[str, Time]  # by address, when the certificate of a TLS port expires
     replaced: Lately[dict[str, bool]]  # since the running service's start; whether it is gone
     while_stopped: Lately[WhileStopped]  # the master's own, see checks/since_stop.py
-    has_program: Lately[Optional[bool]]  # the server's jar, or the agent's program
-    failed_at_boot: Lately[list[str]]  # the points that haven't been mounted since
+    has_program: Optional[bool]  # the server's jar, or the agent's program
+    failed_at_boot: list[str]  # the points that haven't been mounted since
     filtered: Lately[list[int]]  # the master's own, see actions/second_look.py
     sought_java: Lately[str]  # the home of the running service's Java, once it was looked for
     layout: Lately[Layout]  # what is discovered, and so only warns
-    database_change: Lately[Optional[DatabaseChange]]  # see database_in_use.find_change
-    moved_name: Lately[Optional[MovedName]]  # see database_in_use.find_moved_name
+    database_change: Optional[DatabaseChange]  # see database_in_use.find_change
+    moved_name: Optional[MovedName]  # see database_in_use.find_moved_name
     server: Optional[Server]  # the server's settings
     agent: Optional[Agent]  # the agent's settings
     identity: Optional[dict[str, Optional[str]]]  # the agent's uuid and cm_guid, by path
     reach: Optional[Reach]  # a connection to the database, or to the server
-    admission: Lately[Optional[Admission]]  # whether that lets this host in
+    admission: Optional[Admission]  # whether that lets this host in
     listening: Optional[Listening]  # where the agent would listen
-    reported_name: Lately[Optional[Listening]]  # by which Cloudera Manager would know the host
+    reported_name: Optional[Listening]  # by which Cloudera Manager would know the host
     addresses: list[str]  # the database's
     cluster_mounts: list[str]  # directories that come with the service
     cluster_addresses: list[str]  # addresses that come with the service
@@ -187,10 +187,10 @@ class Needs(TypedDict):
 
 
 class ClouderaFacts(TypedDict):
-    protection: Lately[Optional[Protection]]  # of a server, see scm_settings.protection
-    database: Lately[Optional[Database]]  # of a server, see scm_settings.database
-    database_in_full: Lately[Optional[Database]]  # see cloudera.database.as_answer
-    needs: Lately[Optional[Needs]]  # None where the host's role is unknown
+    protection: Optional[Protection]  # of a server, see scm_settings.protection
+    database: Optional[Database]  # of a server, see scm_settings.database
+    database_in_full: Lately[Optional[Database]]  # see cloudera.database.of_answer
+    needs: Optional[Needs]  # None where the host's role is unknown
 
 
 Pause = TypedDict("Pause", {"by": Optional[str], "since": Optional[str], "reason": Optional[str]})
@@ -223,55 +223,55 @@ class Fitness(ClouderaFacts):
     code: str  # a digest of the host's modules
     nodename: str  # uname -n
     platform: str  # see pillar.platform.platform
-    treated_as: Lately[Optional[str]]  # the known platform that stands in for this one
-    lacks_crmsh: Lately[bool]  # pillar wants crmsh, and no repository has it
+    treated_as: Optional[str]  # the known platform that stands in for this one
+    lacks_crmsh: bool  # pillar wants crmsh, and no repository has it
     addresses: list[str]  # the host's own
     resolves: dict[str, list[str]]  # addresses by node name
     corosync: Optional[str]  # the installed version
     pacemaker: Optional[str]  # the installed version
-    to_come: Lately[dict[str, Optional[str]]]  # the versions that an installation would bring
-    pacemaker_package: Lately[Optional[str]]  # if not installed, see checks.preflight_packages
+    to_come: dict[str, Optional[str]]  # the versions that an installation would bring
+    pacemaker_package: Optional[str]  # if not installed, see checks.preflight_packages
     agent: str  # the service's resource agent
     has_agent: bool  # that agent is installed, or comes with cmha
     service: str  # the service's name in the init system
     has_service: bool  # the init system knows that service
-    started: Lately[list[str]]  # the nodes where the cluster has started the service
-    outside: Lately[bool]  # the service runs here though no cluster does
+    started: list[str]  # the nodes where the cluster has started the service
+    outside: bool  # the service runs here though no cluster does
     cluster: Owner  # whose cluster this host has, see cmha_corosync.cluster
-    takeover: Lately[dict[str, list[str]]]  # see cmha_takeover.changes
+    takeover: dict[str, list[str]]  # see cmha_takeover.changes
     conf: str  # whose corosync.conf: none, cmha, this pair, packaged or another
     running: bool  # Corosync runs
-    pacemaker_runs: Lately[bool]  # Pacemaker answers
+    pacemaker_runs: bool  # Pacemaker answers
     members: list[str]  # the addresses that have joined
     ports: dict[str, str]  # see corosync_ports.reaches; a further link's have its number
-    packets: Lately[list[Probe]]  # see corosync_mtu.probe; tried where a port is heard
+    packets: list[Probe]  # see corosync_mtu.probe; tried where a port is heard
     firewall_open: bool  # cmha's rules are there
     firewall: Optional[str]  # the backend
-    rules_not_loaded: Lately[list[SentFinding]]  # see cmha_packet_filter.find_missing_loader
+    rules_not_loaded: list[SentFinding]  # see cmha_packet_filter.find_missing_loader
     authenticated: bool  # Corosync will take no stranger's messages
     own_key: Lately[Optional[str]]  # the fingerprint of a key that is needed, and not in pillar
-    corosync_lacks: Lately[list[str]]  # see cmha_corosync.missing_features
+    corosync_lacks: list[str]  # see cmha_corosync.missing_features
     device_silent: Optional[str]  # why the quorum device doesn't answer
-    device_is_new: Lately[bool]  # see cmha_qdevice.is_new
+    device_is_new: bool  # see cmha_qdevice.is_new
     own_failover: bool  # Cloudera Manager's own failover is on
-    adopts: Lately[list[str]]  # the agents that a new host would take from its peer's CIB
-    watchdog: Lately[list[str]]  # why SBD here doesn't suit pillar
+    adopts: list[str]  # the agents that a new host would take from its peer's CIB
+    watchdog: list[str]  # why SBD here doesn't suit pillar
     certified: bool  # the host has its certificate for the quorum device, or needs none
-    fenced: Lately[bool]  # the cluster fences
-    fence_devices: Lately[list[str]]  # their names in the CIB
-    open_passwords: Lately[list[str]]  # see fencing.passwords.left
-    no_agent: Lately[list[str]]  # see cmha_fencing.strangers
-    findings: Lately[list[SentFinding]]  # of the lines in watchdog, open_passwords and no_agent
-    misunderstood: Lately[list[str]]  # see crm_agents.misunderstood
-    in_our_maintenance: Lately[bool]  # the cluster is in an orchestration's maintenance mode
-    paused: Lately[Optional[Pause]]  # see cib.pause_mark.in_force
-    test_mode: Lately[Optional[str]]  # see site_salt.find_test_mode
-    could_heal: Lately[bool]  # only its age keeps the pair from mending itself
-    start_guard: Lately[GuardSetting]  # by pillar and the CIB
-    stopped_by_hand: Lately[Optional[Time]]  # as in Service
-    cannot_hold: Lately[bool]  # though pillar has stop_by_hand: hold
-    rivals: Lately[list[str]]  # see site_salt.find_rival_states
-    upgraders: Lately[list[str]]  # see site_salt.find_upgrading_states and automatic_reboots
+    fenced: bool  # the cluster fences
+    fence_devices: list[str]  # their names in the CIB
+    open_passwords: list[str]  # see fencing.passwords.left
+    no_agent: list[str]  # see cmha_fencing.strangers
+    findings: list[SentFinding]  # of the lines in watchdog, open_passwords and no_agent
+    misunderstood: list[str]  # see crm_agents.misunderstood
+    in_our_maintenance: bool  # the cluster is in an orchestration's maintenance mode
+    paused: Optional[Pause]  # see cib.pause_mark.in_force
+    test_mode: Optional[str]  # see site_salt.find_test_mode
+    could_heal: bool  # only its age keeps the pair from mending itself
+    start_guard: GuardSetting  # by pillar and the CIB
+    stopped_by_hand: Optional[Time]  # as in Service
+    cannot_hold: bool  # though pillar has stop_by_hand: hold
+    rivals: list[str]  # see site_salt.find_rival_states
+    upgraders: list[str]  # see site_salt.find_upgrading_states and automatic_reboots
 
 
 class Node(TypedDict):
@@ -364,8 +364,8 @@ class Life(TypedDict):
     has_hung: bool  # the last one was a hang
     start_seconds: Optional[Time]  # what the last start here took
     has_given_way: Lately[bool]  # for these deaths
-    has_any_served: Lately[bool]  # of the processes since the service last came here
-    acquitted: Lately[Optional[Time]]  # when it served after it had failed alike on both hosts
+    has_any_served: bool  # of the processes since the service last came here
+    acquitted: Optional[Time]  # when it served after it had failed alike on both hosts
 
 
 class PauseNotes(TypedDict):
@@ -424,7 +424,7 @@ QuorumDevice = TypedDict("QuorumDevice", {"state": str, "tls": bool, "votes": bo
 Pacemaker = TypedDict("Pacemaker", {"version": str, "feature_set": FeatureSet})
 System = TypedDict("System", {"booted": Time, "corosync": Optional[str]})
 Ring = TypedDict("Ring", {"hears": Optional[bool], "missing_rules": list[str]})
-Saved = TypedDict("Saved", {"has_service": bool, "fences": bool, "is_paused": Lately[bool]})
+Saved = TypedDict("Saved", {"has_service": bool, "fences": bool, "is_paused": bool})
 Change = TypedDict("Change", {"old": Setting, "new": Setting})
 
 
@@ -435,45 +435,45 @@ class Health(ClouderaFacts):
     cluster: Optional[Cluster]  # see crm.status; None where none runs, or none answers
     leftovers: list[Leftover]  # the constraints that a move has left
     maintenance: Optional[Maintenance]  # see cib.configuration.maintenance
-    pause: Lately[Optional[Pause]]  # see cib.pause_mark.read
+    pause: Optional[Pause]  # see cib.pause_mark.read
     since: dict[str, Optional[Time]]  # when the service started, by the nodes where it is
     service: Service  # what the service's own agent says here, see cmha_resource_agent.seen
     answers: Optional[bool]  # the service's port gives a page here; None without a port
-    broken: Lately[Optional[str]]  # what is broken behind a port that gives no page
-    slow_page: Lately[Optional[float]]  # the seconds of an HTTP check that passed slowly
-    unasked_page: Lately[Optional[str]]  # how the HTTP check itself broke; answers is None then
-    blind_spot: Lately[Optional[BlindSpot]]  # what a server's agent misses, see cmha.blind_spot
-    roles: Lately[Optional[Roles]]  # see cmha_roles.seen; None of a server
-    served: Lately[Optional[LastServed]]  # see cmha_served.seen
-    failed_start: Lately[Optional[FailedStart]]  # see cmha_failed_start.seen
-    planned_work: Lately[Optional[PlannedWork]]  # in a pause, or while a stop by hand holds
-    life: Lately[Optional[Life]]  # see cmha_life.seen
-    role_deaths: Lately[dict[str, int]]  # by role, how many in a row
-    api: Lately[Optional[ApiAnswer]]  # only of the active MGMT host, with a login in pillar
+    broken: Optional[str]  # what is broken behind a port that gives no page
+    slow_page: Optional[float]  # the seconds of an HTTP check that passed slowly
+    unasked_page: Optional[str]  # how the HTTP check itself broke; answers is None then
+    blind_spot: Optional[BlindSpot]  # what a server's agent misses, see cmha.blind_spot
+    roles: Optional[Roles]  # see cmha_roles.seen; None of a server
+    served: Optional[LastServed]  # see cmha_served.seen
+    failed_start: Optional[FailedStart]  # see cmha_failed_start.seen
+    planned_work: Optional[PlannedWork]  # in a pause, or while a stop by hand holds
+    life: Optional[Life]  # see cmha_life.seen
+    role_deaths: dict[str, int]  # by role, how many in a row
+    api: Optional[ApiAnswer]  # only of the active MGMT host, with a login in pillar
     frozen: Optional[str]  # how the service's own process hangs
-    frozen_pid: Lately[Optional[int]]  # the id of that process
+    frozen_pid: Optional[int]  # the id of that process
     unable: list[str]  # why this host couldn't start the service
     survival: dict[str, Survival]  # see crm_forecast.survival
-    twice: Lately[list[str]]  # the nodes that would both run the service when the network is cut
-    depends: Lately[list[str]]  # why the service here stops when the other node dies
-    unfenced: Lately[list[str]]  # why the active host couldn't fence its peer, though fencing is on
-    due_devices: Lately[list[str]]  # see crm_forecast.list_due_devices
-    hasty_devices: Lately[list[str]]  # see fencing.stop_timeout.list_lacking
-    duel: Lately[list[str]]  # why both hosts would be fenced when the network is cut
+    twice: list[str]  # the nodes that would both run the service when the network is cut
+    depends: list[str]  # why the service here stops when the other node dies
+    unfenced: list[str]  # why the active host couldn't fence its peer, though fencing is on
+    due_devices: list[str]  # see crm_forecast.list_due_devices
+    hasty_devices: list[str]  # see fencing.stop_timeout.list_lacking
+    duel: list[str]  # why both hosts would be fenced when the network is cut
     unsure: Optional[str]  # why survival can't be foreseen
-    pillar: Lately[Optional[str]]  # a digest; None where something hangs, or no pillar comes
+    pillar: Optional[str]  # a digest; None where something hangs, or no pillar comes
     wrong: Optional[str]  # what is wrong with pillar or platform, which the next four need
     drift: list[str]  # what isn't as pillar says, or as the file on disk says
     at_boot: Optional[list[str]]  # the daemons that start at boot
     device: Optional[QuorumDevice]  # see cmha_qdevice.status; None too where Corosync is down
-    disks: Lately[dict[str, Optional[str]]]  # see cmha_sbd.disks_found
-    pacemaker: Lately[Optional[Pacemaker]]  # the installed one
-    findings: Lately[list[SentFinding]]  # of each line in hangs, recovers, survival and drift
-    host: Lately[System]  # the last boot, and Corosync's version
-    self_heal: Lately[Optional[SelfHeal]]  # None unless the CIB has its constraint
-    start_guard: Lately[Optional[StartGuard]]  # None unless it is off or broken
-    saved: Lately[Optional[Saved]]  # of the CIB on the disk, where no cluster runs
-    ring: Lately[Optional[Ring]]  # see crm.hears; None there without a peer in the cluster
+    disks: dict[str, Optional[str]]  # see cmha_sbd.disks_found
+    pacemaker: Optional[Pacemaker]  # the installed one
+    findings: list[SentFinding]  # of each line in hangs, recovers, survival and drift
+    host: System  # the last boot, and Corosync's version
+    self_heal: Optional[SelfHeal]  # None unless the CIB has its constraint
+    start_guard: Optional[StartGuard]  # None unless it is off or broken
+    saved: Optional[Saved]  # of the CIB on the disk, where no cluster runs
+    ring: Optional[Ring]  # see crm.hears; None there without a peer in the cluster
 
 
 class Pending(TypedDict):
@@ -483,10 +483,10 @@ class Pending(TypedDict):
     way: Optional[str]  # how these changes are applied, see cmha_corosync.pending
     refused: list[str]  # those keys that Corosync was started with, and hasn't taken
     packages: dict[str, Change]  # versions by name
-    sbd: Lately[dict[str, Change]]  # see cmha_sbd.pending
-    disks: Lately[dict[str, Optional[str]]]  # see cmha_sbd.disks_found
-    unwritten: Lately[list[str]]  # if planned, see cmha_highstate.for_orchestration
-    downgrades: Lately[list[str]]  # see cmha_daemons.downgrades
-    invalid: Lately[Optional[str]]  # why Corosync refuses the plan, or Pacemaker wouldn't restart
-    paused: Lately[Optional[Pause]]  # where a change waits, see cib.pause_mark.in_force
-    takeover: Lately[dict[str, list[str]]]  # if planned and not ignored, see cmha_takeover.changes
+    sbd: dict[str, Change]  # see cmha_sbd.pending
+    disks: dict[str, Optional[str]]  # see cmha_sbd.disks_found
+    unwritten: list[str]  # if planned, see cmha_highstate.for_orchestration
+    downgrades: list[str]  # see cmha_daemons.downgrades
+    invalid: Optional[str]  # why Corosync refuses the plan, or Pacemaker wouldn't restart
+    paused: Optional[Pause]  # where a change waits, see cib.pause_mark.in_force
+    takeover: dict[str, list[str]]  # if planned and not ignored, see cmha_takeover.changes

@@ -41,7 +41,7 @@ def test_the_unit_tests_hosts_answer_as_real_ones_do(lab):
 
 @pytest.mark.parametrize(
     ("function", "arguments"),
-    [("cmha_causes.causes", ()), ("crm_resource.check", (SERVER,)), ("cmha_host.plan", ())],
+    [("cmha_causes.causes", ()), ("cmha_host.plan", ())],
 )
 def test_so_they_do_when_asked_for_one_thing(lab, function, arguments):
     real = lab.salt(["cms1"], function, *arguments)["cms1"]

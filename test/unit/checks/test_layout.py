@@ -303,7 +303,6 @@ NO_LOSS = {
     "a role that isn't in use": [on("a", "write", "/var/lib/cloudera-scm-navigator/x", "x")],
     "copies of the agent's files": [on("ab", make_local, AGENT_STATE)],
     "a peer that discovers nothing": [*LOCAL, on("b", lambda host: host.set(site=None))],
-    "a peer of an earlier release": [*LOCAL, on("b", "be_old")],
 }
 
 

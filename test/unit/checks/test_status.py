@@ -6,7 +6,7 @@ import re
 import pytest
 from facts import FAILURE as MONITOR_FAILED
 from facts import FLAGS as NODE
-from facts import answer, health
+from facts import answer, health, sent
 
 from _cmha.checks.outlook import outlook as after_a_command
 from _cmha.util.findings import to_plain
@@ -275,7 +275,9 @@ def test_a_good_pair(judge, facts):
                 "node": node,
                 "cloudera": {"cloudera-manager-server": "7.4.4"},
                 "certificates": {"/etc/db-ca.pem": 10**10},
-                **dict.fromkeys(("booted", "corosync", "pacemaker")),
+                "booted": "2023-11-14T22:13:20Z",
+                "corosync": "3.1.7",
+                "pacemaker": None,
             }
             for host, node in ((CMS1, "cms1"), (CMS2, "cms2"))
         },
@@ -382,8 +384,8 @@ def test_a_stopped_host(judge, facts):
     assert (report["health"], report["problems"]) == (
         "poor",
         [
-            "the cluster is stopped on cms2, so the service can't fail over to cms2; salt-run cmha.rejoin "
-            f"node={CMS2} shows why; add confirm=True to start the cluster"
+            "the cluster is stopped on cms2 (last boot: 2023-11-14T22:13:20Z), so the service can't fail "
+            f"over to cms2; salt-run cmha.rejoin node={CMS2} shows why; add confirm=True to start the cluster"
         ],
     )
 
@@ -541,7 +543,7 @@ def test_a_service_on_a_third_node(judge, facts):
             "port 7180 of cms2 answers HTTP",
         ),
         (
-            {"frozen": "its process 5 is stopped", "service": None},
+            {"frozen": "its process 5 is stopped", "frozen_pid": 5, "service": None},
             "cm hangs on cms2, where it shouldn't be running: its process 5 is stopped; stop the leftover "
             "processes on that host",
         ),
@@ -791,7 +793,7 @@ def test_a_silent_host_is_told_beside_a_cluster_without_a_dc(judge, facts):
             "cm doesn't answer on port 7180 of cms1; it has been running since 2023-11-14T22:13:20Z and",
         ),
         (
-            {"frozen": "its process 7 is stopped"},
+            {"frozen": "its process 7 is stopped", "frozen_pid": 7},
             {},
             "cm hangs on cms1: its process 7 is stopped; on cms1: kill -CONT 7; if the process still hangs, "
             "kill",
@@ -932,6 +934,7 @@ def test_why_is_not_said_twice(judge, facts):
     see(facts, nodes={"cms1": {"online": True, **NODE}, "cms2": {**NODE, "online": False}})
     for each in facts.values():
         each["survival"] = {"cms1": {"takes_over": None, "why": ["cms2 is offline"]}}
+        each["findings"] = [sent("node-not-online", "cms2 is offline", "cms2")]
     assert judge(facts)["problems"] == ["if cms1 dies, cm can't fail over: cms2 is offline"]
 
 
@@ -989,7 +992,10 @@ def test_of_an_agent_that_can_not_be_asked_others_tell(judge, facts):
 
 def test_of_one_that_hangs_it_is_said_that_it_hangs(judge, facts):
     facts[CMS1].update(
-        service=service(None, LEFT, left=True), answers=None, frozen="its process 7 is stopped"
+        service=service(None, LEFT, left=True),
+        answers=None,
+        frozen="its process 7 is stopped",
+        frozen_pid=7,
     )
     assert judge(facts)["problems"] == [
         "cm hangs on cms1: its process 7 is stopped; on cms1: kill -CONT 7; if the process still hangs, "
@@ -1000,9 +1006,12 @@ def test_of_one_that_hangs_it_is_said_that_it_hangs(judge, facts):
 def test_what_is_advised_is_for_this_site(judge, facts):
     """Another one may have a pair of that name, which is well."""
     facts[CMS1].update(
-        service=service(None, LEFT, left=True), answers=None, frozen="its process 7 is stopped"
+        service=service(None, LEFT, left=True),
+        answers=None,
+        frozen="its process 7 is stopped",
+        frozen_pid=7,
     )
-    facts[CMS1].update(frozen=None, answers=False, service=service(True))
+    facts[CMS1].update(frozen=None, frozen_pid=None, answers=False, service=service(True))
     (line,) = judge(facts, site="east")["problems"]
     assert line.endswith("salt-run cmha.failover cms site=east")
     (line,) = judge({CMS1: STOPPED, CMS2: STOPPED}, site="east")["problems"]
@@ -1035,6 +1044,7 @@ def test_a_daemon_that_hangs(judge, facts):
 
 def test_a_daemon_that_only_watches_hinders_nobody(judge, facts):
     facts[CMS2].update(hangs=["pacemakerd hangs: it is stopped"], cluster=None, survival={})
+    facts[CMS2]["findings"] = [sent("daemon-stopped", *facts[CMS2]["hangs"], "pacemakerd")]
     report = judge(facts)
     assert report["survival"]["cms1"]["takes_over"] == "cms2"
     assert report["problems"] == [f"{CMS2}: pacemakerd hangs: it is stopped"]
@@ -1264,6 +1274,7 @@ def test_an_active_node_that_is_lost_and_not_fenced_serves_nobody(judge, facts, 
     }
     see(facts, fencing=True, nodes=nodes, dc="cms2")
     facts[CMS2]["survival"] = {"cms1": {"takes_over": None, "why": [why]}}
+    facts[CMS2]["findings"] = [sent("cannot-fence" if "fence" in why else "failover-blocked", why)]
     report = judge(facts, {CMS1: "cms1 is mute"})
     assert (report["health"], report["service"]["nodes"]) == ("bad", ["cms1"])
     assert report["problems"][0] == (
@@ -1325,7 +1336,9 @@ def test_one_of_two_that_pacemaker_knows_has_been_stopped_by_hand(judge, facts):
 
 def test_nobody_is_told_to_stop_a_server_that_starts_during_a_pause(judge, facts):
     see(facts, resources={"cm": run_by("cms1", managed=False)})
-    facts[CMS1].update(answers=False, maintenance={"on": True, "ours": False})
+    upgrade = {"holder": "cms1", "versions": {"cms1": "7.1.1"}, "has_changed": True, "off": None}
+    work = {"mark": upgrade, "unit": None, "copies": {}}
+    facts[CMS1].update(answers=False, maintenance={"on": True, "ours": False}, planned_work=work)
     (line,) = (line for line in judge(facts)["problems"] if "doesn't answer on port" in line)
     assert ("; wait, because " in line, "stop" in line, "since" in line) == (True, False, False)
 
@@ -1508,7 +1521,7 @@ def test_a_hanging_server_goes_elsewhere_only_if_it_can(judge, facts):
 
 
 def test_who_ends_a_server_by_hand_is_told_who_starts_it(judge, facts):
-    facts[CMS1].update(answers=False, frozen="its process 812 is stopped")
+    facts[CMS1].update(answers=False, frozen="its process 812 is stopped", frozen_pid=812)
     assert "kill -KILL 812, and Pacemaker restarts the service" in judge(facts)["problems"][0]
     facts[CMS1]["service"] = service(True, every=None)
     assert "kill -KILL 812, and then run service cm-service start" in judge(facts)["problems"][0]

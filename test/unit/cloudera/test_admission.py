@@ -177,7 +177,7 @@ def test_the_login_goes_by_ipv4_as_javas_does(world, database, monkeypatch):
 def test_after_a_login_nothing_of_the_password_leaves_the_host(world, database):
     status_with(world, database, "password=hunter3")
     assert [each["server"]["password"] for each in world.needs.values()] == [None, None]
-    assert [each["server"]["password_v2"] for each in world.needs.values()] == [None, None]
+    assert [each["server"]["password"] for each in world.needs.values()] == [None, None]
     assert "hunter" not in json.dumps(world.needs)
 
 

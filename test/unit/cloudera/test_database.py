@@ -190,15 +190,7 @@ def test_nothing_in_an_answer_depends_on_a_password(rules, url):
     assert rules.named(by_url(url.format("one"))) == rules.named(by_url(url.format("two")))
 
 
-@pytest.mark.parametrize(
-    ("url", "older"),
-    [
-        ("postgresql://db1,db2/scm", {"host": "the URL of its connection", "name": "1e2f09c8"}),
-        ("mysql://db1/cm?a=b& c=d", {"host": "stale", "name": "scm"}),
-    ],
-)
-def test_hosts_of_two_releases_with_one_file_have_one_database(rules, url, older):
-    answer = rules.as_answer(rules.named(by_url(url)))
-    assert answer["database"] is None  # all that an older master reads
-    assert rules.of_answer(answer)["servers"]
-    assert rules.different({"cms1": older, "cms2": rules.of_answer(answer)}) == []
+def test_a_host_of_the_last_release_has_its_servers_in_a_field_of_their_own(rules):
+    named = rules.named(by_url("postgresql://db1,db2/scm"))
+    assert rules.of_answer({"database": None, "database_in_full": named}) == named
+    assert rules.of_answer({"database": named}) == named

@@ -88,14 +88,6 @@ def test_options_in_name_and_host_stay_on_the_host(world, setting):
     assert "S3cret" not in json.dumps(world.needs)
 
 
-def test_the_options_of_an_older_host_are_no_other_database():
-    new = database.named(f"{DB}type=mysql\n{DB}host=db\n{DB}name=scm?password=x")
-    old = database.of_answer(
-        {"database": {"type": "mysql", "host": "db", "name": "scm?password=x"}}
-    )
-    assert database.different({"a": old, "b": new}) == []
-
-
 def test_only_a_few_servers_are_tried(world):
     hosts = ",".join(f"db{number}" for number in range(300))
     world.status("server", [lambda _, b: b.add(PROPERTIES, f"{DB}host={hosts}")])

@@ -165,7 +165,6 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "protection": {"loopback": None, "disabled_in": None},
         "needs": NEEDS,
         "database": {**DATABASE, "addresses": ["address of db1"]},
-        "database_in_full": None,
         "watchdog": [],
         "certified": True,
         "fenced": False,
@@ -276,7 +275,8 @@ def test_whose_corosync_conf(host, there, text, whose):
 def test_an_answer_has_the_declared_fields_and_no_others(host, there, function):
     there.says.update({"crm.query": CIB, "cmha_corosync.running": True})
     said, declared = getattr(host, function)(), shapes.SHAPES[f"cmha_host.{function}"]
-    assert declared.keys() - said.keys() == set(), f"fill it in cmha_host.{function}"
+    unsent = declared.keys() - said.keys() - {"database_in_full"}  # only 202701-3 sends that
+    assert unsent == set(), f"fill it in cmha_host.{function}"
     # these are passed on whole from functions that serve others too
     whole = ("cluster:", "maintenance:") if function == "health" else ()
     extra = [path for path in shapes.undeclared(said, declared) if not path.startswith(whole)]
@@ -352,7 +352,6 @@ def test_health(host, there, pure):
         "protection": {"loopback": None, "disabled_in": None},
         "needs": NEEDS,
         "database": DATABASE,
-        "database_in_full": None,
         "roles": None,
         "served": None,
         "life": None,

@@ -391,7 +391,7 @@ def test_an_answer_of_another_shape_is_one_line_of_that_host(master):
     assert isinstance(answers["h2"], master.HostError)
     assert str(answers["h2"]) == (
         "h2 seems to have modules of a different cmha version, because cmha_host.fitness returned an "
-        "unexpected result: the answer has no field pillar; run salt h2 saltutil.sync_all, then try again"
+        "unexpected result: the answer has no field protection; run salt h2 saltutil.sync_all, then try again"
     )
 
 

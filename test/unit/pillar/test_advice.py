@@ -72,7 +72,7 @@ def test_only_a_hosts_bare_lines_are_parsed(formula):
     sources = [*formula.glob("_utils/_cmha/**/*.py"), *formula.glob("_[rsmbo]*/*.py")]
     parsing = {path.name for path in sources if "lines_without_code" in path.read_text()}
     assert parsing == {
-        *("host_findings.py", "status_service.py"),  # lines of older hosts
+        "host_findings.py",  # a line without its finding
         *("client.py", "fence.py"),  # what Salt hands over as bare text
         *(
             "cmha_host.py",

@@ -34,7 +34,7 @@ NAMES = {
         "cmha.report": ("", f"site path {ENVIRONMENTS}"),
         "cmha.restart": ("pair", f"site force confirm {ENVIRONMENTS}"),
         "cmha.resume": ("pair", f"site force confirm {ENVIRONMENTS}"),
-        "cmha.sites": ("", f"site {ENVIRONMENTS}"),
+        "cmha.sites": ("site", ENVIRONMENTS),
         "cmha.status": ("site", f"pair verbose {ENVIRONMENTS}"),
     },
     "_modules": {

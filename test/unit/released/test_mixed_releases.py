@@ -1,4 +1,4 @@
-"""A master and a host understand each other's health while one of them has the modules of a release."""
+"""A master and a host understand each other's health while one has the modules of the last release."""
 
 import json
 import subprocess
@@ -12,10 +12,8 @@ from masters import PAIR
 from salt.exceptions import CommandExecutionError
 
 from _cmha.checks import status
-from _cmha.master import answers
+from _cmha.master import answers, client
 
-RELEASES = ("067bcce", "6eddfa40", "32ead11b", "ed84369b", "f5937e2a")
-GAINED = ("findings", "frozen_pid")  # since 067bcce
 KNOWN = {"resource": "cm", "service": "cm-service", "port": 7180}
 CIB = (
     '<cib><configuration><crm_config/><nodes/><resources><primitive id="cm" class="lsb" type="cm">'
@@ -25,10 +23,11 @@ CIB = (
 # By its own code: whether it takes the answer of h1, and what it says of the pair
 RELEASED_MASTER = """
 import json, sys
-import cmha_answers, cmha_status
+from _cmha.checks import status
+from _cmha.master import answers
 pair, cases = json.load(sys.stdin)
 json.dump([
-    [cmha_answers.problem("cmha_host.health", facts["h1"]), cmha_status.judge(pair, facts, {})["problems"]]
+    [answers.problem("cmha_host.health", facts["h1"]), status.judge(pair, facts, {})["problems"]]
     for facts in cases
 ], sys.stdout)
 """
@@ -124,9 +123,9 @@ def printed_by(release, folder, program, given):
     )
 
 
-@pytest.fixture(params=RELEASES)
-def released_master(request, tmp_path, cases):
-    return printed_by(request.param, tmp_path, RELEASED_MASTER, [PAIR, cases])
+@pytest.fixture
+def released_master(tmp_path, cases):
+    return printed_by(releases.LAST, tmp_path, RELEASED_MASTER, [PAIR, cases])
 
 
 def test_a_host_gives_the_code_of_each_fault(cases):
@@ -134,37 +133,24 @@ def test_a_host_gives_the_code_of_each_fault(cases):
     assert codes == [expected for *_, expected in FAULTS]
 
 
-REWORDED_AT_THE_MASTER = {
-    "nobody takes cm over": "cm can't fail over",
-    "cmha.plan says what": "cmha.plan shows what",
-    "if it still hangs": "if the process still hangs",
-    "Pacemaker starts it again": "Pacemaker restarts the service",
-}
-
-
 def test_the_released_master_takes_todays_answers_and_says_the_same(cases, released_master):
-    said = json.dumps(released_master)
-    for old, new in REWORDED_AT_THE_MASTER.items():
-        said = said.replace(old, new)
     today = [[None, status.judge(PAIR, case, {})["problems"]] for case in cases]
-    assert json.loads(said) == today
+    assert released_master == today
 
 
-def test_todays_master_takes_a_released_hosts_answers_and_says_the_same(cases):
-    for case in cases:
-        released = {key: value for key, value in case["h1"].items() if key not in GAINED}
-        assert answers.problem("cmha_host.health", released) is None
-        before, today = (status.judge(PAIR, each, {}) for each in ({**case, "h1": released}, case))
-        assert (before["health"], before["problems"]) == (today["health"], today["problems"])
-
-
-@pytest.mark.parametrize("release", RELEASES[1:])
-def test_todays_master_finds_the_same_faults_on_hosts_of_a_release(cases, tmp_path, release):
+def test_todays_master_finds_the_same_faults_on_hosts_of_the_last_release(cases, tmp_path):
     codes = []
-    for case in printed_by(release, tmp_path, RELEASED_HOSTS, cases):
+    for case in printed_by(releases.LAST, tmp_path, RELEASED_HOSTS, cases):
         assert answers.problem("cmha_host.health", case["h1"]) is None
         codes.append([each.code for each in status.judge(PAIR, case, {})["findings"]])
     assert codes == [expected for *_, expected in FAULTS]
+
+
+def test_a_host_of_an_older_release_is_told_to_sync(cases, tmp_path):
+    (case,) = printed_by("f5937e2a", tmp_path, RELEASED_HOSTS, cases[:1])
+    error = client._answer("h1", "cmha_host.health", {"ret": case["h1"], "retcode": 0})
+    assert [each.code for each in error.findings] == ["modules-outdated"]
+    assert "salt h1 saltutil.sync_all" in str(error)
 
 
 def test_the_code_decides_and_not_the_wording():

@@ -34,7 +34,7 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
         seen_by = "Pacemaker's status"
         client = _Client(lambda: bool(crm.started(resource)))
     else:
-        seen_by = f"the page on port {port}"  # a released value of the JSON output
+        seen_by = f"the page on port {port}"  # a documented value of the JSON output
         client = _Client(lambda: _find_answering(addresses, port))
     failed_before, served, late = _failed(resource, node), client.ask(), []
     # each further question to a server that hangs would put its move off

@@ -161,7 +161,7 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "device_is_new": bool(_of_device(cmha, cmha_qdevice.is_new)),
         "own_failover": is_server and scm_settings.own_failover(cmha["service"]),
         "protection": scm_settings.protection(cmha["service"]) if is_server else None,
-        **scm_database.as_answer(_database() if is_server else None),
+        "database": _database() if is_server else None,
         "needs": _needs_for_preflight(cmha, cib, running),
         "watchdog": findings.lines(unfit_sbd),
         "certified": not cmha["wants_certificate"] or cmha_qdevice.certified(cmha["cluster_name"]),

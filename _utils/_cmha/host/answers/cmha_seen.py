@@ -13,7 +13,6 @@ from salt.exceptions import CommandExecutionError
 from _cmha.checks import host_findings, lines_without_code
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import pause_mark
-from _cmha.cloudera import database as scm_database
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.host.answers import crm_forecast, planned_work
@@ -145,7 +144,7 @@ def service(seen, resource, service, port, seconds):
         "planned_work": planned_work.seen(service, cib or _saved_cib(seen), bool(stopped_by_hand)),
         "blind_spot": _blind_spot(agent, service) if is_server and known else None,
         "protection": scm_settings.protection(service) if is_server else None,
-        **scm_database.as_answer(scm_settings.database() if port else None),
+        "database": scm_settings.database() if port else None,
         "frozen": agent_says["frozen"],
         "frozen_pid": agent_says.get("frozen_pid"),
         "unable": findings.lines(unable),
