@@ -51,7 +51,7 @@ bench-sites:
 	@SITES="$(SITES)" QUICK="$(QUICK)" test/run bench-sites
 
 campaign:
-	@ROUNDS="$(ROUNDS)" SEED="$(SEED)" PAIR="$(PAIR)" PROTECTION="$(PROTECTION)" FAULT="$(FAULT)" \
+	@ROUNDS="$(ROUNDS)" SEED="$(SEED)" PAIR="$(PAIR)" PROTECTION="$(PROTECTION)" FAULT="$(FAULT)" HOLD="$(HOLD)" \
 		FAULTS="$(FAULTS)" WORK="$(WORK)" HIGHSTATES="$(HIGHSTATES)" LINKS="$(LINKS)" LAB="$(LAB)" KEEP="$(KEEP)" test/run campaign
 
 cibs:

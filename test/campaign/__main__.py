@@ -1,10 +1,11 @@
 """Rounds of faults, chosen by a seeded generator, on a booted pair; after each, whether all is as it should.
 
-    make campaign ROUNDS=20 SEED=1 [PAIR=cms] [PROTECTION=fencing|device|guide] [FAULT=words] [HIGHSTATES=0]
-                  [LINKS=2] [LAB=name] [KEEP=1]
+    make campaign ROUNDS=20 SEED=1 [PAIR=cms] [PROTECTION=fencing|qnetd|none|device|guide] [FAULT=words]
+                  [HOLD=seconds] [HIGHSTATES=0] [LINKS=2] [LAB=name] [KEEP=1]
 
 FAULT is a regular expression, and keeps to the faults that have it in their names, as test/campaign/faults.py
-has them: FAULT='disk is full, standby|both hosts'. A highstate runs on both hosts every
+has them: FAULT='disk is full, standby|both hosts'. FAULT='network|frames|frozen' has the network's faults
+and the freezes. With HOLD, a fault that lasts does so for that long. A highstate runs on both hosts every
 few seconds, but not with HIGHSTATES=0. With LINKS=2 Corosync has a second network, which can be cut, too.
 With KEEP=1 the lab goes on standing at the first round that falls short. The last line is ``N rounds, seed S:
 M short``; the exit status is 0 for M = 0 alone.
@@ -35,8 +36,9 @@ import evidence
 import pytest
 import record
 import table
-from faults import FAULTS, draw
-from field import PROTECTIONS, Field
+import unaided
+from faults import FAULTS, Kind, draw
+from field import PROTECTIONS, SAFE, Field
 from guide import PAIRS
 from two_faults import campaign as two_faults
 from walks import campaign as walks
@@ -45,6 +47,9 @@ from walks import campaign as walks
 # person does
 BY_ITSELF, BY_HAND = 120, 400
 HOLDS = (1, 5, 20, 45)  # for which a fault lasts that is mended
+# The same for one that parts the hosts. Under the guide's settings, a second service takes about 15 s. With
+# qnetd, a host is back before its reset, between that and the standby's start at 57 s, or after both.
+PARTINGS = (15, 35, 50, 75, 90, 120)
 # Whatever goes wrong in a round is that round's, and the last line is printed
 BROKEN = (Exception, pytest.fail.Exception)
 _CHOICES = {"PAIR": PAIRS, "PROTECTION": PROTECTIONS, "HIGHSTATES": ("0", "1"), "LINKS": ("1", "2")}
@@ -62,6 +67,7 @@ def main(environment):
         "LAB": "campaign",
         "KEEP": "",
         "FAULT": "",
+        "HOLD": "",
         "HIGHSTATES": "1",
         "LINKS": "1",
         **(two_faults.DEFAULTS if faults == "2" else {}),
@@ -69,6 +75,8 @@ def main(environment):
     words = {name: environment.get(name) or default for name, default in words.items()}
     if not words["ROUNDS"].isdigit() or not int(words["ROUNDS"]):
         return _refuse(f"ROUNDS={words['ROUNDS']}: should be a number, 1 or more")
+    if words["HOLD"] and (environment.get("WORK") or faults == "2"):
+        return _refuse(f"HOLD={words['HOLD']}: can't be combined with WORK=1 or FAULTS=2")
     if environment.get("WORK"):
         return _on_whole_site(walks.Campaign, words, walks.wrong(words, environment))
     if faults == "2":
@@ -134,6 +142,8 @@ def _wrong(words):
     for name, known in _CHOICES.items():
         if words[name] not in known:
             return f"{name}={words[name]}: should be {' or '.join(known)}"
+    if words["HOLD"] and not words["HOLD"].isdecimal():
+        return f"HOLD={words['HOLD']}: should be a number of seconds"
     try:
         possible = _possible(words)
     except re.error as error:
@@ -169,7 +179,8 @@ def _campaign(field, words, rounds):
         field.build()
         for number in range(1, total + 1):
             fault, which = next(drawn)
-            done = _round(field, fault, which, chance.choice(HOLDS))
+            holds = chance.choice(_holds_of(fault))
+            done = _round(field, fault, which, int(words["HOLD"] or holds))
             rounds.append(done)
             print(table.line(f"{number}/{total}", done), flush=True)
             if done.short:
@@ -186,6 +197,10 @@ def _campaign(field, words, rounds):
             field.down()
 
 
+def _holds_of(fault):
+    return PARTINGS if fault.kind in (Kind.NETWORK, Kind.FREEZE, Kind.THIRD_HOST) else HOLDS
+
+
 def _round(field, fault, which, holds):
     name = _name(fault, which)
     seen, by_hand, client = record.NOTHING, [], {}
@@ -196,7 +211,7 @@ def _round(field, fault, which, holds):
         short = [f"{type(error).__name__}: {error}"]
     short += field.highstates.broken()
     waited = record.longest_wait(began for began, *_ in client.get("missed", ()))
-    if seen.twice and (field.protection == "fencing" or fault.guarded):
+    if seen.twice and (field.protection in SAFE or fault.guarded):
         short.insert(0, f"two were active for {seen.twice:.2f} s")
     if by_hand or short:
         lasts = f" for {holds} s" if fault.holds else ""
@@ -206,9 +221,10 @@ def _round(field, fault, which, holds):
 
 def _struck(field, fault, which, holds):
     """What was seen from the fault until all was well again, what was done by hand, and what isn't well."""
-    active = field.active_node()
     field.begin()
-    _strike(field, fault, active if which == "active" else field.peer(active), holds)
+    host = field.active if which == "active" else field.peer(field.active)
+    _strike(field, fault, host, holds)
+    undone = unaided.list_shortfalls(field, fault, host)
     by_hand, short = field.bring_back(BY_HAND, fault.unfinished)
     if fault.unfinished and not short:
         by_hand.append("orchestrated")
@@ -217,7 +233,9 @@ def _struck(field, fault, which, holds):
             again, short = field.bring_back(BY_HAND)
             by_hand += again
     ended = time.monotonic()
-    short = short or _differs(field)
+    short = undone + (short or _differs(field))
+    if resets := field.resets():
+        print(f"    {'; '.join(resets)}")
     return record.seen(field.intervals(), field.cut_times(), field.began, ended), by_hand, short
 
 

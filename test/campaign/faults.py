@@ -5,20 +5,24 @@ and that host. What isn't mended is for whoever brings the pair back: a host tha
 cmha.recover is typed.
 """
 
+from __future__ import annotations
+
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
+from enum import Enum, auto
 from functools import partial
 
 import clock
 import full_disk
 import live_faults
 import updates
-from cmhalab.settings import LabError
+from cmhalab.settings import THIRD, LabError
 from guide import wait_for
 
 _SERVICE = "[c]loudera-stand-in/(server|role).py|/[c]mf-agent$|/[c]m.agent$"
 _MINION = "[s]alt-minion"
+_SBD = "^sbd: "
 _SETTINGS = "/etc/default/cloudera-scm-*"
 # By protection, how many steps an orchestration begins when it restarts a pair, one host after the other
 _STEPS = {"fencing": 14, "device": 15, "guide": 11}
@@ -44,6 +48,15 @@ def _nothing(field, host):
     pass
 
 
+class Kind(Enum):
+    """Of the faults after which a pair has to do something by itself: see ``unaided``."""
+
+    NETWORK = auto()
+    FREEZE = auto()
+    CRASH = auto()
+    THIRD_HOST = auto()
+
+
 @dataclass(frozen=True)
 class Fault:
     """``holds``: whether it lasts for a while, and ``mend`` ends it; else ``mend`` comes when the pair has
@@ -60,6 +73,7 @@ class Fault:
     unfinished: bool = False
     needs: tuple = ()  # it means nothing without one of these: protections, or links
     guarded: bool = False
+    kind: Kind | None = None
 
 
 def _on(*command):
@@ -79,8 +93,8 @@ def _daemon(name):
     return f"/[{name[0]}]{name[1:]}( |$)"
 
 
-def _stopped(name, pattern):
-    return Fault(f"{name} hangs", _signal("STOP", pattern), _go_on(pattern), holds=True)
+def _stopped(name, pattern, **more):
+    return Fault(f"{name} hangs", _signal("STOP", pattern), _go_on(pattern), holds=True, **more)
 
 
 def _set(field, host, name, value):
@@ -119,8 +133,28 @@ def _heal(field, host):
     field.heal(host)
 
 
+def _of_network(name, strike, mend=_heal, **more):
+    return Fault(name, strike, mend, holds=True, kind=Kind.NETWORK, **more)
+
+
 def _bad(name, **how):
-    return Fault(name, lambda field, host: field.spoil(host, **how), _heal, holds=True)
+    return _of_network(name, lambda field, host: field.spoil(host, **how))
+
+
+def _cut_both(field, _):
+    for each in field.hosts:
+        field.cut(each)
+
+
+def _heal_both(field, _):
+    for each in field.hosts:
+        field.heal(each)
+
+
+def _of_third_host(name, strike, mend):
+    return Fault(
+        name, strike, mend, holds=True, standby=False, needs=("qnetd",), kind=Kind.THIRD_HOST
+    )
 
 
 # --- in the middle of what an administrator does -------------------------------------------------
@@ -450,13 +484,28 @@ FAULTS = (
         _on("systemctl", "start", "salt-minion"),
     ),
     _stopped("salt-minion", _MINION),
-    Fault(
-        "the network is cut",
-        lambda field, host: field.cut(host),
-        _heal,
-        holds=True,
+    Fault("sbd is killed", _signal("KILL", _SBD), needs=("qnetd",)),
+    _stopped("sbd", _SBD, needs=("qnetd",)),
+    _of_network("the network is cut", lambda field, host: field.cut(host)),
+    _of_network("all networks are cut", _cut_all, _heal_all, needs=("fencing",)),
+    _of_network("the network is cut for both hosts", _cut_both, _heal_both, standby=False),
+    _of_third_host(
+        "the third host's network is cut",
+        lambda field, _: field.cut(THIRD),
+        lambda field, _: field.heal(THIRD),
     ),
-    Fault("all networks are cut", _cut_all, _heal_all, holds=True, needs=("fencing",)),
+    _of_third_host(
+        "the third host crashes",
+        lambda field, _: field.crash(THIRD),
+        lambda field, _: field.switch_on(),
+    ),
+    Fault(
+        "the host is frozen",
+        lambda field, host: field.freeze(host),
+        lambda field, host: field.thaw(host),
+        holds=True,
+        kind=Kind.FREEZE,
+    ),
     _bad("a third of all frames is lost", lost=(0.33, 0.33)),
     _bad("all frames from the host are lost", lost=(1, 0)),
     _bad("all frames to the host are lost", lost=(0, 1)),
@@ -475,7 +524,7 @@ FAULTS = (
         holds=True,
         unfinished=True,
     ),
-    Fault("the host crashes", lambda field, host: field.crash(host)),
+    Fault("the host crashes", lambda field, host: field.crash(host), kind=Kind.CRASH),
     Fault("the host reboots", _on("systemctl", "--no-block", "reboot")),
     Fault("the host shuts down", _on("systemctl", "--no-block", "poweroff")),
     Fault("the host crashes, the service starts slowly", _crash_with_slow_start, _quick_start),

@@ -17,7 +17,14 @@ from cmhalab import fencing, hosts, minions, orders, settings, site
 from cmhalab.settings import CHECKOUT_ON_MASTER, LabError
 from guide import PAIRS, wait_for
 
-PROTECTIONS = ("fencing", "device", "guide")
+# What pillar has:
+#   fencing  a fence device for each host
+#   qnetd    only that line, with the lab's third host
+#   none     neither
+#   device   a quorum device on the master, and stonith-enabled: false
+#   guide    stonith-enabled: false
+SAFE = ("fencing", "qnetd", "none")  # under which no fault may give a second service
+PROTECTIONS = (*SAFE, "device", "guide")
 
 _SITE = "/srv/pillar/cmha.sls"
 _DEVICE = """
@@ -54,10 +61,12 @@ class Field:
             name,
             LAB_HOSTS=" ".join(self.hosts),
             LAB_BMC="yes" if protection == "fencing" or links else "no",
+            LAB_THIRD="yes" if protection == "qnetd" else "no",
         )
         self.settings = settings.from_environment(self.lab.environment)
         self.log = self.settings.shared / activity.LOG
         self.began, self._at, self.cuts = 0.0, 0, {}
+        self.active = None  # the host that had the service as the round began
         self._actions = []
 
     # --- the lab ---------------------------------------------------------------------------------
@@ -96,6 +105,8 @@ class Field:
         text = self.lab.on("master", "cat", _SITE)
         if self.protection == "fencing":
             text = fencing.declared(self.settings, text)
+        if self.protection == "none":
+            text = fencing.without_guide(text)
         if self.protection == "device":
             self.lab.on("master", "systemctl", "start", "salt-minion")
             self.lab.wait_for_minions("master")
@@ -121,6 +132,7 @@ class Field:
 
     def begin(self):
         """A round begins: what was active before it is over."""
+        self.active = self.active_node()
         for host in self.hosts:  # else the deaths of two rounds would add up to a crash loop
             self.try_on(host, "rm", "-f", *_RECORDS_OF_DEATHS)
         self._at = self.log.stat().st_size if self.log.exists() else 0
@@ -164,7 +176,23 @@ class Field:
         (other,) = set(self.hosts) - {host}
         return other
 
-    def _reachable_and_active(self):
+    def resets(self):
+        """Those of this round, a line for each."""
+        return [
+            f"{host} was reset after {each.at - self.began:.0f} s ({each.by})"
+            for host in self.hosts
+            for each in hosts.resets(self.settings, host)
+            if each.at > self.began
+        ]
+
+    def is_whole(self):
+        """Whether each host sees both online, and no fencing under way."""
+        online = f"Online: [ {' '.join(self.hosts)} ]"
+        screens = (self.try_on(host, "timeout", "5", "crm_mon", "-1") for host in self.hosts)
+        return all(online in each and "Pending Fencing" not in each for each in screens)
+
+    def serving(self):
+        """The hosts that have the service now, and can be reached."""
         now = time.monotonic()
         cut = {host for host, times in self.cuts.items() if times and times[-1][1] is None}
         return {each.host for each in self.intervals() if each.end > now - 1} - cut
@@ -173,7 +201,7 @@ class Field:
         """Until one host alone has had the service for a while, or so many seconds are over."""
         end, since, last = time.monotonic() + seconds, None, None
         while time.monotonic() < end:
-            active = self._reachable_and_active()
+            active = self.serving()
             if len(active) != 1 or active != last:
                 since, last = time.monotonic(), active
             elif time.monotonic() - since > _STEADY:
@@ -196,10 +224,24 @@ class Field:
 
     def cut(self, host):
         orders.ask(self.settings, "cut", host)
-        self.cuts.setdefault(host, []).append((time.monotonic(), None))
+        self._note_away(host)
 
     def heal(self, host):
         orders.ask(self.settings, "heal", host)
+        self._note_back(host)
+
+    def freeze(self, host):
+        orders.ask(self.settings, "freeze", host)
+        self._note_away(host)
+
+    def thaw(self, host):
+        orders.ask(self.settings, "thaw", host)
+        self._note_back(host)
+
+    def _note_away(self, host):
+        self.cuts.setdefault(host, []).append((time.monotonic(), None))
+
+    def _note_back(self, host):
         if host in self.cuts:
             start, _ = self.cuts[host].pop()
             self.cuts[host].append((start, time.monotonic()))
@@ -208,7 +250,7 @@ class Field:
         """Its cable loses, delays or doubles frames, see cmhalab.relay.How; heal() mends it."""
         orders.ask(self.settings, "spoil", host, how=how)
         if 1 in how.get("lost", ()):
-            self.cuts.setdefault(host, []).append((time.monotonic(), None))
+            self._note_away(host)
 
     def crash(self, host):
         orders.ask(self.settings, "crash", host)
@@ -298,11 +340,14 @@ class Field:
     def bring_back(self, seconds, unfinished=False):
         """
         As a person: hosts that are off get power, and cmha.recover is typed, until status has nothing to say.
-        What status advises beyond that is done too, and marked.
+        What status advises beyond that is done too, and marked. A pair without protection first gets the
+        word that it waits for.
 
         Returns what was done by hand, a list of lines; and what status still says after so many seconds.
         """
         end, done = time.monotonic() + seconds, []
+        if self.protection == "none":
+            done += self._say_who_is_off()
         while True:
             self.switch_on()
             faults = self.lab.faults(f"pair={self.pair}")
@@ -314,17 +359,25 @@ class Field:
 
     def switch_on(self):
         """All hosts, and wait until they are up."""
-        for host in self.hosts:
-            if orders.ask(self.settings, "hosts")[host]["state"] == "off":
-                orders.ask(self.settings, "boot", host)
-        for host in self.hosts:
-            hosts.boot(self.settings, [host])  # waits until it is up
+        hosts.boot(self.settings, self.settings.hosts)
 
-    def _recover(self):
-        _, data = self.lab.runner("cmha.recover", "confirm=True")
-        done = data["sites"].get("lab", {}).get(self.pair, {})
+    def _say_who_is_off(self):
+        """Only if cmha.recover asks for it, and only what is true."""
+        states = orders.ask(self.settings, "hosts")
+        off = [host for host in self.hosts if states[host]["state"] == "off"]
+        if not off:
+            return []
+        asked = self._outcome_of_recover().get("needs_off")
+        return self._recover(f"is_off={asked}") if asked in off else []
+
+    def _recover(self, *words):
+        done = self._outcome_of_recover(*words, "confirm=True")
         said = "; ".join(filter(None, [*done.get("steps", ()), done.get("error")]))
-        return [f"recover ({said})"] if done.get("steps") else []
+        return [" ".join(["recover", *words, f"({said})"])] if done.get("steps") else []
+
+    def _outcome_of_recover(self, *words):
+        _, data = self.lab.runner("cmha.recover", *words)
+        return data["sites"].get("lab", {}).get(self.pair, {})
 
     def _as_told(self, faults, unfinished):
         for line in faults:

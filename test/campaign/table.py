@@ -24,7 +24,7 @@ _CLASSES = {
     "what it needs": "^a needed",
     "daemons": "is killed|hangs",
     "network": "network|frames|link",
-    "hosts": "crash|reboots|shuts down",
+    "hosts": "crash|reboots|shuts down|frozen",
     "disk and clock": "disk|clock",
 }
 

@@ -17,7 +17,9 @@ def campaign(rounds, **words):
     """What it prints. No round may fall short."""
     tests = HERE.parent
     usual = {
-        **dict.fromkeys(("FAULTS", "PAIR", "PROTECTION", "HIGHSTATES", "LINKS", "KEEP"), ""),
+        **dict.fromkeys(
+            ("FAULTS", "PAIR", "PROTECTION", "HOLD", "HIGHSTATES", "LINKS", "KEEP"), ""
+        ),
         "ROUNDS": str(rounds),
         "SEED": str(SEED),
         "LAB": own_name("rounds"),
@@ -38,8 +40,27 @@ def campaign(rounds, **words):
 
 
 def test_a_few_rounds(ready):
-    printed = campaign(2, FAULT=ONE_FAULT)
+    printed = campaign(2, FAULT=ONE_FAULT, HOLD="20")
     assert re.search(r"^[1-9]\d* highstates ran meanwhile$", printed, re.MULTILINE)
+
+
+def one_round(protection, fault):
+    """On the active host, for longer than the standby waits."""
+    words = {"FAULT": f"^{fault}, active$", "HOLD": "90", "HIGHSTATES": "0", "LAB_CM": "7"}
+    return campaign(1, PROTECTION=protection, **words)
+
+
+def test_a_cut_gives_a_second_service_under_the_guides_settings(ready):
+    assert ", two for " in one_round("guide", "the network is cut")
+
+
+def test_with_qnetd_it_resets_the_loser(ready):
+    printed = one_round("qnetd", "the network is cut")
+    assert re.search(r"cms[12] was reset after \d+ s \((panic|watchdog)\)", printed), printed
+
+
+def test_without_protection_a_crash_needs_a_persons_word(ready):
+    assert re.search(r"recover is_off=cms[12] ", one_round("none", "the host crashes"))
 
 
 def test_a_round_of_two_faults_that_needs_a_persons_word(ready):

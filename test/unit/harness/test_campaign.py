@@ -14,7 +14,9 @@ import highstates
 import pytest
 import record
 import table
+import unaided
 from activity import Interval
+from field import Field
 from played.walk.ground import Damage
 from played.walk.outcomes import Outcome
 from played.walk.rules import Demand
@@ -125,8 +127,54 @@ def test_without_fencing_two_services_fall_short_after_a_start_by_hand(monkeypat
         client=lambda: contextlib.nullcontext({}),
         highstates=highstates.Highstates(None),
     )
+    assert bool(campaign._round(field, named(name), "standby", 1).short) is is_short
+
+
+@pytest.mark.parametrize("protection", ["fencing", "qnetd", "none"])
+def test_two_services_fall_short_under_each_safe_protection(monkeypatch, protection):
+    campaign = load_main()
+    monkeypatch.setattr(campaign, "_struck", lambda *_: (record.Seen(0, 0, twice=0.1), [], []))
+    field = SimpleNamespace(
+        protection=protection,
+        client=lambda: contextlib.nullcontext({}),
+        highstates=highstates.Highstates(None),
+    )
+    done = campaign._round(field, named("the network is cut"), "active", 1)
+    assert done.short == ["two were active for 0.10 s"]
+
+
+def named(name):
     (fault,) = (each for each in faults.FAULTS if each.name == name)
-    assert bool(campaign._round(field, fault, "standby", 1).short) is is_short
+    return fault
+
+
+@pytest.mark.parametrize(
+    ("active", "serves", "is_short"), [("a", "a", False), ("a", "b", True), ("b", "b", False)]
+)
+def test_without_protection_the_standby_waits_after_a_crash(active, serves, is_short):
+    field = SimpleNamespace(
+        protection="none", active=active, peer={"a": "b"}.get, intervals=lambda: [on(serves, 0, 9)]
+    )
+    assert bool(unaided.list_shortfalls(field, named("the host crashes"), "a")) is is_short
+
+
+@pytest.mark.parametrize(
+    ("off", "asked", "typed"),
+    [("cms1", "cms1", True), ("cms1", "cms2", False), ("cms1", None, False), (None, "cms1", False)],
+)
+def test_a_host_is_said_to_be_off_only_when_it_is(monkeypatch, off, asked, typed):
+    field, commands = Field("unbooted", "cms", "none"), []
+    states = {host: {"state": "off" if host == off else "up"} for host in field.hosts}
+
+    def runner(*words):
+        commands.append(words)
+        return 1, {"sites": {"lab": {"cms": {"needs_off": asked}}}}
+
+    monkeypatch.setattr("field.orders.ask", lambda *_: states)
+    monkeypatch.setattr(field.lab, "runner", runner)
+    field._say_who_is_off()
+    words = [each for each in commands if "confirm=True" in each]
+    assert words == [("cmha.recover", "is_off=cms1", "confirm=True")] * typed
 
 
 def test_each_fault_has_a_name_of_its_own():
@@ -198,7 +246,7 @@ class BrokenField:
     def client(self):
         return contextlib.nullcontext({})
 
-    def active_node(self):
+    def begin(self):
         raise TypeError("'str' object is no mapping")
 
 
@@ -253,6 +301,7 @@ def test_the_name_of_a_round_repeats_it(case):
     [
         ({"FAULTS": "3"}, "FAULTS=3: should be 1 or 2"),
         ({"ROUNDS": "0"}, "ROUNDS=0: should be a number, 1 or more"),
+        ({"HOLD": "5"}, "HOLD=5: can't be combined with WORK=1 or FAULTS=2"),
         ({"PAIR": "both"}, "PAIR=both: should be cms or mgmt"),
         ({"PROTECTION": "guide"}, "PROTECTION=guide: with FAULTS=2 it should be fencing"),
         ({"PAIR": "cms", "FAULT": "a role"}, "FAULT=a role: no round has that in its name"),
