@@ -39,6 +39,7 @@ EXPECTED = {
     "closed after V": "inactive",
     "its holder killed": "active",
     "closed as SBD does": ["inactive", "300"],
+    "closed without a write, while that V still counts": "inactive",
 }
 
 
@@ -95,6 +96,7 @@ def trial(device):
     os.write(fd, b"V")
     os.close(fd)
     yield "closed as SBD does", [shown(), shown("timeout")]
+    yield "closed without a write, while that V still counts", after_close()
 
 
 if __name__ == "__main__":
