@@ -84,7 +84,7 @@ def health(known=None, saltenv=None, pillarenv=None):
     return cmha_host.health(known, saltenv, pillarenv)
 
 
-def pending(planned=False, saltenv=None, pillarenv=None):
+def pending(planned=False, saltenv=None, pillarenv=None, key=None):
     """
     List the changes that take effect on this host only after a reload or a restart of the cluster.
 
@@ -92,13 +92,35 @@ def pending(planned=False, saltenv=None, pillarenv=None):
         Compare with pillar instead of with the current corosync.conf.
     saltenv, pillarenv
         See ``fitness``.
+    key
+        The fingerprint of a Corosync key, or ``new``: answer as if this host had received that key.
 
     Returns the pending changes to corosync.conf, packages and SBD, and anything that blocks them. ``Pending``
     in ``_utils/_cmha/util/host_facts.py`` describes each field.
 
     CLI Example: ``salt cms1 cmha_host.pending``
     """
-    return cmha_host.pending(planned, saltenv, pillarenv)
+    return cmha_host.pending(planned, saltenv, pillarenv, key)
+
+
+def seal_key(label, public_keys, saltenv=None, pillarenv=None):
+    """
+    Return this host's Corosync key, or a new one if it has none, encrypted and signed. Changes nothing.
+    Whoever may call this function can obtain the key.
+
+    label
+        A text that the signature covers, and that the recipients check.
+    public_keys
+        The recipients' public keys in PEM format, by minion id.
+    saltenv, pillarenv
+        See ``fitness``.
+
+    Returns a mapping: ``sessions``, a session key encrypted for each recipient; ``key``, encrypted with that
+    session key; and ``signature``. All values are in base64.
+
+    CLI Example: ``salt cms1 cmha_host.seal_key label="east cms 5f3a" public_keys="$(cat keys.json)"``
+    """
+    return cmha_host.seal_key(label, public_keys, saltenv, pillarenv)
 
 
 def plan(saltenv=None, pillarenv=None):

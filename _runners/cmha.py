@@ -836,8 +836,8 @@ def forget(site, saltenv=None, pillarenv=None):
 @_typed
 def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
     """
-    Generate a Corosync key and print it as pillar data. With that key in its pillar, a site's
-    cluster traffic is encrypted. Only salt-run can print the key, which stays out of the job cache.
+    Generate a Corosync key and print it as pillar data. It replaces the keys that the
+    orchestration creates. Only salt-run can print the key, which stays out of the job cache.
 
     major
         The major version of Corosync: 1, 2 or 3, the default. Every version can read a key for 1 or

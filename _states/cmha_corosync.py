@@ -13,7 +13,7 @@ _cmha.refresh()
 
 from _cmha.checks import takeover
 from _cmha.corosync import log_rotation
-from _cmha.host.corosync import cmha_conf, cmha_corosync, corosync_authkey
+from _cmha.host.corosync import cmha_conf, cmha_corosync, corosync_authkey, shared_key
 from _cmha.host.system import cmha_bounded
 
 # What a run of states has done so far. Salt sets it when it calls a state itself, and only then
@@ -131,10 +131,34 @@ def _without_key_in_pillar(name, there, needed):
     return {
         "result": False,
         "comment": (
-            f"Corosync's traffic must be authenticated, but {__grains__['id']} has no {name}: set "
-            "cmha:corosync:authkey in pillar (salt-run cmha.keygen generates a key)"
+            f"Corosync's traffic must be authenticated, but {__grains__['id']} has no {name}: run the "
+            "orchestration, or set cmha:corosync:authkey in pillar. Without a master, the key must be in "
+            "pillar (head -c 128 /dev/urandom | base64 -w0 generates one)"
         ),
     }
+
+
+def key_taken(name):
+    """
+    Install the pair's key, which the master has handed to this run in encrypted form. The key appears in
+    neither the state's arguments nor its changes.
+
+    name
+        The key file.
+
+    .. code-block:: yaml
+
+        /etc/corosync/authkey:
+          cmha_corosync.key_taken
+    """
+    ret = {"name": name, "result": True, "changes": {}}
+    try:
+        changes = shared_key.foresee(name) if __opts__["test"] else shared_key.take(name)
+    except (CommandExecutionError, OSError) as error:
+        return {**ret, "result": False, "comment": str(error)}
+    if changes and __opts__["test"]:
+        return {**ret, "result": None, "changes": changes, "comment": f"{name} would be changed"}
+    return {**ret, "changes": changes, "comment": f"{name} has the pair's key"}
 
 
 def stopped(name):

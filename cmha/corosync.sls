@@ -1,11 +1,13 @@
 #!jinja|yaml
-# Guide, "Setting up Corosync": corosync.conf for the version that is installed; and the key, where pillar has
-# one.
+# Guide, "Setting up Corosync": corosync.conf for the version that is installed; and the key.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 include:
   - cmha.packages
+{% if cmha.get('gets_key') %}
+  - cmha.shared_key
+{% endif %}
 {% set refusal = 'cmha_takeover.refusal' in salt and salt['cmha_takeover.refusal'](cmha) %}
 {% if refusal %}
 # For who applies this file by itself. A test run goes on, to show the changes.
@@ -68,11 +70,22 @@ cmha log file is a directory:
 cmha corosync key:
   cmha_corosync.authkey:
     - name: {{ data(cmha.key_file) }}
-    - needed: {{ data(cmha.authenticated) }}
+    - needed: {{ data(cmha.authenticated and not cmha.get('gets_key')) }}
     - require:
       - sls: cmha.packages
+{% if cmha.get('gets_key') %}
+      - sls: cmha.shared_key
+{% endif %}
     - require_in:
       - file: cmha corosync.conf
+{% endif %}
+{% if cmha.get('awaits_key') %}
+cmha corosync has no key:
+  test.show_notification:
+    - text: >-
+        Corosync's traffic isn't authenticated. To create a key while {{ cmha.resource }} keeps running, run:
+        {{ cmha.orchestrate }}. Without a master, set cmha:corosync:authkey in pillar; see
+        docs/salt-setups.md.
 {% endif %}
 {% set contents = salt['cmha_conf.text'](cmha) %}
 cmha corosync.conf:

@@ -2,6 +2,7 @@
 corosync:
   totem:
     version: 2
+    # Only where pillar turns encryption off: see _utils/_cmha/pillar/corosync_settings.py
     secauth: 'off'
     transport: udpu
   quorum:

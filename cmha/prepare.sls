@@ -6,5 +6,8 @@
 
 include:
   - cmha.host
+{% if cmha.get('gets_key') %}
+  - cmha.shared_key
+{% endif %}
   - {{ data(salt['cmha_highstate.corosync_files'](cmha)) }}
 {% endif %}

@@ -46,7 +46,8 @@ def round_trip(load_file, pure, site_model, defaults):
         survey = by_hand.survey(load_file, "cms1", conf, xml)
         members, _ = adoption.find_members("cms1", survey)
         found = adoption.adopt(survey, members, defaults, {"site": "east"})
-        assert [note for note in found.notes if "is left out" not in note] == []
+        expected = ("is left out", "Corosync has no key")
+        assert [note for note in found.notes if not any(each in note for each in expected)] == []
         pillar = found.pillar["cmha"]
         cmha = by_hand.mapping(pure, site_model, pillar)
         module = by_hand.module_on(load_file, "cms1", conf, xml)
@@ -87,7 +88,7 @@ def test_the_guide(round_trip, cib_file):
         f"configure primitive {SERVER} lsb:{SERVER}",
     )
     pair, changes = round_trip(by_hand.GUIDE, cib_file.text())
-    assert pair["corosync"] == {"logging": {"to_logfile": "no"}}
+    assert pair["corosync"] == {"logging": {"to_logfile": "no"}, "totem": {"secauth": "off"}}
     assert changes == ADDED | operations(SERVER, "start", "stop", "monitor 30s")
 
 

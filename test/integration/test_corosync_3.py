@@ -93,7 +93,7 @@ def corosync_takes(tree, corosync_conf, pure, site_model, tmp_path):
         (pair, _) = site_model({**pillar, "corosync": corosync})["pairs"]
         cmha = pure("pillar.corosync_settings").for_version(pair, 3)
         (tmp_path / "authkey").write_bytes(
-            pure("pillar.site").authkey({**pillar, "corosync": corosync}, "cms1") or b""
+            pure("pillar.site").authkey({**pillar, "corosync": corosync}, "cms1") or bytes(128)
         )
         cmha["corosync"]["totem"]["keyfile"] = str(tmp_path / "authkey")
         cmha["corosync"]["logging"]["logfile"] = str(tmp_path / "corosync.log")

@@ -103,9 +103,9 @@ def test_a_key_is_placed_before_the_file_and_shown_nowhere(show, minion, formula
         assert "hunter2" not in text
 
 
-def test_without_a_key_no_key_is_asked_for(show):
-    assert "cmha corosync key" not in show(SITE)
-    assert "cmha corosync key" in show(with_("corosync:totem:secauth", "on"))
+def test_a_key_is_asked_for_unless_pillar_turns_it_off(show):
+    assert "cmha corosync key" in show(SITE)
+    assert "cmha corosync key" not in show(with_("corosync:totem:secauth", "off"))
 
 
 def test_what_the_hosts_corosync_does_not_know(show):

@@ -7,9 +7,15 @@ cluster and no Cloudera Manager, so they only look.
 import json
 import shutil
 import time
+from pathlib import Path
 
 import pytest
 from pillars import REMOVED, with_
+
+from _cmha.actions import key_sharing
+from _cmha.corosync import sealed_key
+from _cmha.master.client import Master
+from _cmha.util import salt_internals
 
 SITE = with_("pairs:mgmt", REMOVED)
 HOSTS = ("cms1", "cms2")
@@ -139,3 +145,13 @@ def test_an_alert_becomes_an_event_and_leaves_the_spool(preflight, master, spool
     while any(spool.iterdir()):
         assert time.monotonic() < end, "the alert stays in the spool"
         time.sleep(0.1)
+
+
+def test_a_host_seals_a_key_for_the_accepted_minion_keys(master, minions):
+    pair = {"pair": "cms", "nodes": [{"id": host} for host in HOSTS]}
+    patient = Master({**master.config, "timeout": SECONDS})
+    (handed,) = key_sharing.seal(patient, "east", pair, "cms1").values()
+    request = handed["sealed"], handed["label"], handed["sender_key"]
+    files = {each.id: Path(salt_internals.minion_key_file(each.config)) for each in minions}
+    (key,) = {sealed_key.unseal(*request, host, file.read_bytes()) for host, file in files.items()}
+    assert len(key) == 128

@@ -46,5 +46,6 @@ def test_it_fails_before_its_change_and_a_test_run_goes_on(minion, sls, module, 
     in_earnest = guard(test=False)
     assert "fail_without_changes" in in_earnest
     assert {"comment": "pillar is silent"} in in_earnest
-    assert {"require_in": [{module: state}]} in in_earnest
+    key = [{"cmha_corosync": "cmha corosync key"}] if sls == "cmha.corosync" else []
+    assert {"require_in": [{module: state}, *key]} in in_earnest
     assert "show_notification" in guard(test=True)

@@ -55,8 +55,13 @@ class Host:
             "cmha_corosync.cluster": {"is": "none", "runs": "none", "seen": ""},
             "cmha_corosync.broken_links": [],
             "cmha_corosync.conf": lambda: self.declared() if self.conf is None else self.conf,
+            # the declared file follows from this answer
+            "cmha_conf.is_unauthenticated": lambda *asked: (
+                self.conf is not None and self.is_unauthenticated(*asked)
+            ),
             "corosync_authkey.compared": {"in_pillar": False, "there": False, "changes": {}},
             "corosync_authkey.fingerprint": lambda path: f"of {path}",
+            "corosync_authkey.is_held": True,
             "cmha_corosync.major": 3,
             "cmha_corosync.missing_features": [],
             "cmha_corosync.members": {
@@ -217,7 +222,9 @@ def host(load_file, host_file, there, monkeypatch):
 
     beside("formula_map")
     beside("cmha_bounded")
-    there.conf_text = beside("cmha_conf").text
+    cmha_conf = beside("cmha_conf")
+    there.conf_text, there.is_unauthenticated = cmha_conf.text, cmha_conf.is_unauthenticated
+    beside("shared_key")
     beside("cmha_seen")
     beside("site_salt")
     beside("pacemaker_package")

@@ -97,7 +97,7 @@ _ANSWERS = {
         "firewall_open": True,
         "firewall": "iptables",
         "authenticated": False,
-        "own_key": None,
+        "key": None,
         "corosync_lacks": [],
         "device_silent": None,
         "device_is_new": True,
@@ -208,6 +208,12 @@ _ANSWERS = {
         "invalid": "cms1: Corosync refuses what pillar has for corosync.conf: no such cipher",
         "paused": None,
         "takeover": {},
+        "key": None,
+    },
+    "cmha_host.seal_key": {
+        "sessions": {"cms1": "c2Vzc2lvbg=="},
+        "key": "a2V5",
+        "signature": "c2ln",
     },
     "cmha_takeover.survey": {
         "conf": {"totem.version": "2"},
@@ -344,3 +350,11 @@ NOTHING_WAITS = answer(
 def grains(minion):
     """Those of a host that is none."""
     return {"id": minion, "os_family": "Debian", "oscodename": "bookworm"}
+
+
+def own_key(fingerprint, is_in_use=False):
+    """What a host says of its key for Corosync, where pillar has none."""
+    return {"fingerprint": fingerprint, "is_in_use": is_in_use, "is_awaited": False}
+
+
+AWAITED = {**own_key(None), "is_awaited": True}

@@ -150,6 +150,7 @@ class Host(simulated_minions.Host):
             "started": [active] if self.runs and active else [],
             "outside": not self.runs and active == self.node_name,
             "pacemaker_runs": self.runs,
+            "authenticated": True,
             "fence_devices": [],
             "paused": self.truth.pause,
         }

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from _cmha.actions import start
+from _cmha.actions import key_sharing, start
 from _cmha.actions.pair import Pair, refusal
 from _cmha.checks import joiners, status_fencing, status_service, takeover
 from _cmha.master.client import HostError
@@ -12,6 +12,7 @@ from _cmha.pacemaker import feature_sets
 from _cmha.reports import server_version
 from _cmha.util import commands
 from _cmha.util.findings import ERROR, Finding
+from _cmha.util.host_facts import OwnKey
 
 Report = dict[str, Any]
 
@@ -22,6 +23,8 @@ class Joining:
     def __init__(self, action: Pair) -> None:
         self._action = action
         self.has_tried_start = False
+        # The peer, if the host that joins lacks its key for Corosync; see ``refuse_drift``
+        self._key_sender: str | None = None
 
     def how_fenced(self, name: str, peer: str, event: Report) -> str:
         """With the reason, which the peer's log has: it was the one that decided. Where a person did, that
@@ -152,6 +155,24 @@ class Joining:
                 text = f"{daemon} on {peer} differs from pillar in {keys}, so {risk}"
                 advice = f"run the orchestration, which starts the cluster on {name} and updates both hosts"
                 raise HostError.of(Finding("pillar-drift", ERROR, text, advice, peer_host))
+        if planned.get("key"):
+            self._compare_keys(name, peer, planned["key"])
+
+    def _compare_keys(self, name: str, peer: str, peers_key: OwnKey) -> None:
+        host, peer_host = self._action.host_of[name], self._action.host_of[peer]
+        # a host whose modules are older says nothing of its key
+        key = self._action.master.need([host], "cmha_host.pending")[host].get("key")
+        if not peers_key["is_awaited"]:
+            is_same = key and key["fingerprint"] == peers_key["fingerprint"]
+            self._key_sender = None if is_same else peer_host
+        elif key and not key["is_awaited"]:
+            text = f"Corosync on {peer} runs without a key, but {name} would use one, and not find {peer}"
+            advice = f"run the orchestration, which gives both hosts a key and starts the cluster on {name}"
+            raise HostError.of(Finding("pillar-drift", ERROR, text, advice, peer_host))
+
+    def _seal_key(self) -> dict[str, Any]:
+        action, sender = self._action, self._key_sender
+        return key_sharing.seal(action.master, action.site, action.pair, sender) if sender else {}
 
     def _refuse_if_being_fenced(self, report: Report, name: str) -> None:
         """A fence agent that has timed out is run again, though the host has booted."""
@@ -186,7 +207,9 @@ class Joining:
                 self._action.master.sync(
                     [host]
                 )  # the formula may have been updated while it was away
-                self._action.apply([host], "cmha.host", "cmha.corosync")
+                self._action.apply([host], "cmha.host", "cmha.corosync", **self._seal_key())
+            if self._key_sender:
+                done.append(f"{host} has received Corosync's key from {self._key_sender}")
             if self._lacks_passwords(host):
                 with self._action.step(f"store the fence device passwords on {host}", [host]):
                     self._action.apply([host], "cmha.fence_passwords")

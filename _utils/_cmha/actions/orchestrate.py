@@ -11,6 +11,7 @@ import salt.utils.state
 
 from _cmha.actions import certify as cmha_qdevice
 from _cmha.actions import (
+    key_sharing,
     orchestrated_stop,
     orchestration_notes,
     recording,
@@ -36,6 +37,8 @@ from _cmha.util.findings import ERROR, WARNING, Finding, join
 
 # In this one hosts wait for each other: it is begun on both, or on none.
 _MEET = "cmha.start"
+# With this one they get their key for Corosync.
+_PREPARE = "cmha.prepare"
 
 _QNETD_RUNS = "cmha qnetd runs"  # a state of cmha.qnetd
 
@@ -297,6 +300,8 @@ def apply(opts, name, site, pair, hosts, sls, then=None, what=None):  # noqa: PL
     with announced(opts, site, pair["pair"], "orchestrate", **told) as outcome:
         if _MEET in sls and not opts["test"]:
             ret = _started(opts, name, pair, hosts, sls, None if words.at_once else site)
+        elif _PREPARE in sls:
+            ret = _prepared(opts, name, site, pair, hosts, sls)
         else:
             ret = _applied(opts, name, hosts, sls)
         if ret["result"] and then:
@@ -310,6 +315,16 @@ def apply(opts, name, site, pair, hosts, sls, then=None, what=None):  # noqa: PL
             ret = _with_way_back(opts, pair, ret)
             outcome["failed"] = ret["comment"]
     return ret
+
+
+def _prepared(opts, name, site, pair, hosts, sls):  # noqa: PLR0917
+    """As ``_applied``, with the pair's key if a host lacks it."""
+    try:
+        options = key_sharing.to_options(Master(opts), site, pair, opts["test"])
+    except HostError as error:
+        ret = step_findings.add(_ret(opts, name, {}, str(error)), error.findings)
+        return {**ret, "interrupted": isinstance(error, Interrupted)}
+    return _applied(opts, name, hosts, sls, **options)
 
 
 def _started(opts, name, pair, hosts, sls, site):  # noqa: PLR0917
@@ -493,11 +508,12 @@ _FUNCTIONS = {
 }
 
 
-def _applied(opts, name, hosts, sls):
+def _applied(opts, name, hosts, sls, **options):
     """A host that is busy with other states gets these when it has done those."""
     # what both hosts have to begin together isn't held back for other sites
     master = Master(opts, patience=_AT_ONCE if _MEET in sls else None)
-    options = {"test": True} if opts["test"] else {}
+    if opts["test"]:
+        options["test"] = True
     answers, left, comments = {}, hosts, []
     try:
         if _MEET in sls:

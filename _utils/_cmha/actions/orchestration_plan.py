@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from _cmha.actions import (
+    key_sharing,
     orchestrate,
     orchestration_notes,
     orchestration_output,
@@ -59,18 +60,14 @@ def _plan(opts: Opts, only: object, pair: object, pace: dict[str, Any], **how: A
         opts, arguments.names(only), pair, all_answer=True, deep=True, **how
     )
     errors, refused = list(checked.errors), checked.refused
-    fit = [
-        site_list.outline({**each["site"], "pairs": each["pairs"]})
-        for each in checked.sites
-        if not each["wrong"]
-    ]
+    fit = [_outline(each) for each in checked.sites if not each["wrong"]]
     with_pairs = [site["site"] for site in fit if site["pairs"]]
     names = [*(site["site"] for site in fit), *refused]
     canary = site_list.called(pace.get("canary"), names)
     if canary and canary not in with_pairs:
         errors.append(Finding("bad-argument", ERROR, selection.no_canary(canary, names, refused)))
         fit, refused = [], []  # a summary would count the refused ones alone
-    warnings = checked.warnings + [
+    warnings = _without_cured(checked.warnings, fit) + [
         Finding("name-unknown", WARNING, f"site {site['site']} has no pair {pair}, and is left out")
         for site in fit
         if with_pairs and not site["pairs"]
@@ -94,6 +91,23 @@ def _plan(opts: Opts, only: object, pair: object, pace: dict[str, Any], **how: A
         "warnings": warnings,
         **({"findings": [*errors, *warnings]} if errors or warnings else {}),
     }
+
+
+def _outline(look: dict[str, Any]) -> dict[str, Any]:
+    site = site_list.outline({**look["site"], "pairs": look["pairs"]})
+    return {**site, "pairs": [key_sharing.with_keys(pair, look["facts"]) for pair in site["pairs"]]}
+
+
+def _without_cured(warnings: list[Finding], sites: list[dict[str, Any]]) -> list[Finding]:
+    """These warnings advise the orchestration that is about to run."""
+    cured = {
+        (code, site["site"], pair["pair"])
+        for site in sites
+        for pair in site["pairs"]
+        if "keys" in pair
+        for code in ("no-authentication", "authkey-mismatch")
+    }
+    return [each for each in warnings if (each.code, each.site, each.pair) not in cured]
 
 
 def _with_steps(

@@ -2,7 +2,7 @@
 What the orchestration would change at a pair. Touches nothing.
 """
 
-from _cmha.actions import agents, orchestrated_stop, preflight, reports
+from _cmha.actions import agents, key_sharing, orchestrated_stop, preflight, reports
 from _cmha.actions import pair as cmha_pair
 from _cmha.actions import reconfigure as cmha_reconfigure
 from _cmha.actions import steps as cmha_steps
@@ -19,7 +19,7 @@ def report(opts, only, pair, verbose=False):
     opts = {**opts, "cmha_test": True}
     checked = preflight.preflighted(opts, only, pair)
     pairs = [
-        (each["site"]["site"], _outline(model, each["site"]))
+        (each["site"]["site"], key_sharing.with_keys(_outline(model, each["site"]), each["facts"]))
         for each in checked.sites
         for model in each["pairs"]
     ]
@@ -85,7 +85,7 @@ class _Plan(cmha_pair.Pair):
         try:
             with self.master.printed(f"{self.site} {self.pair['pair']}: plan"):
                 sls = ",".join(cmha_steps.planned_state_files(self.pair))
-                answers = self.master.ask(self.hosts, "state.apply", sls, test=True)
+                answers = self.master.ask(self.hosts, "state.apply", sls, test=True, **self._key())
             lost = [
                 finding
                 for each in answers.values()
@@ -107,6 +107,12 @@ class _Plan(cmha_pair.Pair):
         except HostError as error:
             planned.update(error.to_report())
         return self.with_warnings(planned)
+
+    def _key(self):
+        """Without the facts of both hosts, the other one's plan is still shown."""
+        if not self.pair.get("keys"):
+            return {}
+        return key_sharing.to_options(self.master, self.site, self.pair, is_test=True)
 
     def _changes(self, host, states):
         if not isinstance(states, dict):

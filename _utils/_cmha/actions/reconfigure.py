@@ -5,7 +5,7 @@ start, and SBD, which starts with it, and packages of another version.
 
 import contextlib
 
-from _cmha.actions import orchestration_notes, start, step_findings
+from _cmha.actions import key_sharing, orchestration_notes, start, step_findings
 from _cmha.actions.pair import Pair, in_our_maintenance
 from _cmha.checks import pause
 from _cmha.corosync.conf import ONE_BY_ONE, RELOAD, TOGETHER
@@ -97,7 +97,9 @@ class _Reconfiguration(Pair):
         return _way_back(self.pair, f"{self.resource} {self._left}") if self._left else ""
 
     def run(self, test):
-        pending = self._pending(self.hosts, planned=True)
+        # in a real run the first step has placed the key
+        key = key_sharing.foresee(self.master, self.pair) if test else None
+        pending = self._pending(self.hosts, planned=True, **({"key": key} if key else {}))
         running = [host for host in self.hosts if pending[host]["running"]]
         concerned = [host for host in running if _something(pending[host])]
         unwritten = [host for host in self.hosts if pending[host].get("unwritten")]

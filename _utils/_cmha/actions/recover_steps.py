@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from _cmha.actions import clients, paused_pair, proof, recording, restart, start
+from _cmha.actions import clients, key_sharing, paused_pair, proof, recording, restart, start
 from _cmha.actions.joining import Joining
 from _cmha.actions.pair import refusal
 from _cmha.actions.recover_pair import Recovering
@@ -64,8 +64,12 @@ def _mount(action: Recovering, step: Step) -> Taken:
 
 
 def _start(action: Recovering, step: Step) -> Taken:
-    if not _have_same_files(action):  # a reconfiguration has come half-way
-        action.apply(action.hosts, "cmha.corosync")
+    pending = _ask_for_pending(action)
+    if not _have_same_files(pending):  # a reconfiguration has come half-way
+        pillar = {}
+        if keys := key_sharing.find_unshared(pending):
+            pillar = key_sharing.seal_for_both(action.master, action.site, action.pair, keys)
+        action.apply(action.hosts, "cmha.corosync", **pillar)
     _start_as_it_is(action, action.hosts)
     return [step]
 
@@ -107,7 +111,7 @@ def _join(action: Recovering, step: Step) -> Taken:
     except Interrupted:
         raise
     except HostError:
-        if not _have_same_files(action):
+        if not _have_same_files(_ask_for_pending(action)):
             raise
         _start_as_it_is(action, [host])
         joining.clean_up(host, node=node)
@@ -230,9 +234,14 @@ def _start_as_it_is(action: Recovering, hosts: list[str]) -> None:
         action.master.need(hosts, "cmha_start.with_peer", action.pair["timeouts"]["online"])
 
 
-def _have_same_files(action: Recovering) -> bool:
-    first, second = action.master.need(action.hosts, "cmha_host.pending", planned=True).values()
-    return bool(first["unwritten"] == second["unwritten"])
+def _ask_for_pending(action: Recovering) -> dict[str, Any]:
+    return dict(action.master.need(action.hosts, "cmha_host.pending", planned=True))
+
+
+def _have_same_files(pending: dict[str, Any]) -> bool:
+    first, second = pending.values()
+    keys = key_sharing.find_unshared(pending).values()
+    return first["unwritten"] == second["unwritten"] and all(each["is_awaited"] for each in keys)
 
 
 def _why_it_would_move(action: Recovering, step: Step, cleared: list[str]) -> str | None:

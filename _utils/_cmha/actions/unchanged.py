@@ -100,7 +100,7 @@ def _said(opts, pair, seen):
     pending, health = (
         {host: each_one[key] for host, each_one in answers.items()} for key in ("pending", "health")
     )
-    if not cmha_reconfigure.nothing_waits(pending):
+    if "keys" in pair or not cmha_reconfigure.nothing_waits(pending):
         return None
     if any(each_one["to_do"] != [] for each_one in answers.values()):
         begins = _begins(pair, answers.values())

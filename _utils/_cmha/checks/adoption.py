@@ -245,10 +245,17 @@ def _corosync(held: meaning.Keys, defaults: Data, major: int, notes: list[str]) 
             "corosync:authkey; see docs/corosync.md, Encryption."
         )
     elif meaning.encryption(held, major)[1] != "none":
-        path_of_key = held.get("totem.keyfile", "/etc/corosync/authkey")
         notes.append(
-            "Corosync's key is left out of this pillar, and both hosts keep their key files. To give the "
-            f"key to a reinstalled host, add the output of base64 -w0 {path_of_key} as corosync:authkey."
+            "Corosync's key is left out of this pillar. Both hosts keep their key files, and a reinstalled "
+            "host gets the key from its peer."
+        )
+    else:
+        _put(found, ("totem", "secauth"), "off")
+        notes.append(
+            "Corosync has no key, so anyone who can reach its ports can disrupt the cluster. This pillar "
+            "keeps that with secauth: 'off'. To have cmha create a key while the service keeps running, "
+            "remove secauth, and any transport and crypto settings, from corosync:totem, and orchestrate; "
+            "see docs/corosync.md, Encryption."
         )
     return found
 

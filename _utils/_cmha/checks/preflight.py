@@ -542,20 +542,6 @@ def _missing_crmsh(case):
     return [finding] if hosts else []
 
 
-def _open_traffic(case):
-    if all(each["authenticated"] for each in case.facts.values()):
-        return []
-    return [
-        Finding(
-            "no-authentication",
-            WARNING,
-            "cluster traffic isn't authenticated: anyone who can reach Corosync's UDP ports can disrupt the "
-            "cluster",
-            "create a key with salt-run cmha.keygen",
-        )
-    ]
-
-
 def _doubtful_fencing(case):
     versions = [_version(each, "pacemaker") or "" for each in case.facts.values()]
     is_old = any(version_order.is_before(version, _FIRST_WITH_UNITS) for version in versions)
@@ -647,22 +633,6 @@ def _rules_that_nothing_loads(case):
     ]
 
 
-def _other_keys(case):
-    """Pillar has none: each host goes by its own file."""
-    keys = {host: each["own_key"] for host, each in case.facts.items() if each.get("own_key")}
-    if len(set(keys.values())) < 2:
-        return []
-    return [
-        Finding(
-            "authkey-mismatch",
-            ERROR,
-            f"{' and '.join(keys)} have different Corosync keys, so they can't form a cluster",
-            "copy the key file from one host to the other, or set corosync:authkey in pillar (salt-run "
-            "cmha.keygen)",
-        )
-    ]
-
-
 # --- all checks ----------------------------------------------------------------------------------
 
 # What a pair's hosts said, and when
@@ -681,7 +651,7 @@ _CHECKS = (
     _Check("heard by others", _NEVER, _heard_by_others),
     _Check("platform", _NEVER, _unknown_platforms),
     _Check("crmsh", _NEVER, _missing_crmsh),
-    _Check("authentication", _NEVER, _open_traffic),
+    _Check("authentication", _NEVER, preflight_corosync.find_open_traffic),
     _Check("fencing", _NEVER, cmha_fence_checks.off),
     _Check("weak fencing", _NEVER, cmha_fence_checks.weak),
     _Check("open passwords", _NEVER, cmha_fence_checks.open_passwords),
@@ -704,7 +674,7 @@ _CHECKS = (
     _Check("accidents", _ALWAYS, lambda case: takeover.find_accidents(case.facts, takeover.AFTER)),
     _Check("nodename", _UNLESS_IGNORED, _nodenames),
     _Check("address", _UNLESS_IGNORED, _addresses),
-    _Check("keys", _ALWAYS, _other_keys),
+    _Check("keys", _NEVER, preflight_corosync.find_other_keys),
     _Check("corosync build", _ALWAYS, preflight_corosync.find_missing_features),
     _Check("sctp", _NEVER, preflight_corosync.find_sctp_links),
     _Check("resolve", _UNLESS_IGNORED, _names),

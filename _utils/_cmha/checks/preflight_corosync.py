@@ -13,8 +13,8 @@ from _cmha.util.host_facts import Fitness
 
 _USE_KNET = "set corosync:totem:transport: knet"
 _ENCRYPT = (
-    "set corosync:authkey (salt-run cmha.keygen creates a key), and remove transport, secauth, "
-    "crypto_cipher and crypto_hash from corosync:totem if pillar has them"
+    "remove secauth, crypto_cipher, crypto_hash and a transport other than knet from corosync:totem in "
+    "pillar, then run the orchestration"
 )
 
 
@@ -33,6 +33,32 @@ def find_missing_features(case: Any) -> Iterator[Finding]:
             "it wouldn't start with this pillar",
             _ENCRYPT if UNENCRYPTED in missing else _USE_KNET,
             host=only_host(hosts),
+        )
+
+
+def find_open_traffic(case: Any) -> Iterator[Finding]:
+    """Pillar has chosen that, or the pair is older than its first orchestration with a key."""
+    open_hosts = [facts for facts in case.facts.values() if not facts["authenticated"]]
+    if open_hosts:
+        is_awaited = all(facts.get("key") for facts in open_hosts)
+        yield Finding(
+            "no-authentication",
+            WARNING,
+            "cluster traffic isn't authenticated: anyone who can reach Corosync's UDP ports can disrupt the "
+            "cluster",
+            "run the orchestration, which creates a key" if is_awaited else _ENCRYPT,
+        )
+
+
+def find_other_keys(case: Any) -> Iterator[Finding]:
+    """Pillar has none: each host goes by its own file."""
+    keys = [facts["key"]["fingerprint"] for facts in case.facts.values() if facts.get("key")]
+    if len(set(filter(None, keys))) > 1:
+        yield Finding(
+            "authkey-mismatch",
+            WARNING,
+            f"{' and '.join(case.facts)} have different Corosync keys, so they can't form a cluster",
+            "run the orchestration, which gives both hosts the key that is in use",
         )
 
 

@@ -131,9 +131,10 @@ def to_findings(changes: Mapping[str, Sequence[object]], hosts: Sequence[str]) -
         yield Finding(
             "encryption-not-in-pillar",
             ERROR,
-            f"Corosync on {names} uses a key, but pillar has none, so cmha would turn encryption off: "
+            f"Corosync on {names} uses a key, but pillar would turn encryption off without saying so: "
             f"{_listed(changes[ENCRYPTION])}",
-            "restore corosync:authkey (check the pillar top file), or set corosync:totem:secauth: 'off'",
+            "remove the transport or the crypto settings from corosync:totem, or set "
+            "corosync:totem:secauth: 'off'",
             only_host(hosts),
         )
     if changes.get(QUORUM):

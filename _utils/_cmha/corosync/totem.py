@@ -11,6 +11,8 @@ from _cmha.util.advised import Advised
 # Bytes: the least and the most that Corosync takes; and what 1.x and 2.x read, whatever the file has
 KEY_SIZES = (128, 4096)
 KEY_SIZE_UNTIL_2 = 128
+# The pillar key by which the master hands a key, encrypted, to one run of states
+HANDED_KEY = "cmha_sealed_key"
 
 _PORT = 5405
 
@@ -206,3 +208,9 @@ def is_authenticated(totem, major):
     if major == 3 and totem.get("transport", "knet") != "knet":
         return False
     return totem.get("crypto_hash", "sha256" if on else "none") != "none"
+
+
+def authenticates(keys, major):
+    """As ``is_authenticated``, by the keys of a corosync.conf or of Corosync's memory."""
+    totem = {key.removeprefix("totem."): keys[key] for key in keys if key.startswith("totem.")}
+    return is_authenticated(totem, major)

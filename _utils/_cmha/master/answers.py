@@ -73,6 +73,7 @@ SHAPES = {
     "cmha_host.fitness": _shape(host_facts.Fitness),
     "cmha_host.health": _shape(host_facts.Health),
     "cmha_host.pending": _shape(host_facts.Pending),
+    "cmha_host.seal_key": _shape(host_facts.SealedKey),
     "cmha_takeover.survey": {
         **dict.fromkeys(("conf", "members"), EachOf(str)),
         **dict.fromkeys(("cib", "nodename"), str),

@@ -30,7 +30,7 @@ _SALTS_OWN = ("state.", "saltutil.", "service.", "test.")
 _IN_AN_ENVIRONMENT = (
     "state.apply", "cmha_causes.causes", "cmha_host.fitness", "cmha_host.health", "cmha_host.pending",
     "cmha_host.plan", "cmha_host.digest", "cmha_host.ports", "cmha_look.everything",
-    "cmha_host.packets", "cmha_start.take_out", "cmha_api.inventory",
+    "cmha_host.packets", "cmha_start.take_out", "cmha_api.inventory", "cmha_host.seal_key",
 )  # fmt: skip
 
 # Salt makes Ctrl-C a SystemExit
@@ -60,6 +60,7 @@ _LONGEST_LOOK = {
     "cmha_needs.names": 300,
     "cmha_needs.database": 90,
     "cmha_host.packets": 90,
+    "cmha_host.seal_key": 300,
     "cmha_qnetd.authority": 90,
     "cmha_qdevice.trusted": 90,
 }

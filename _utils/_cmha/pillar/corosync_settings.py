@@ -32,12 +32,12 @@ _TRIED_BY = {
 _MULTICAST_ONLY = ("mcastaddr", "broadcast", "ttl")
 
 
-def for_version(pair, major, version=None):
+def for_version(pair, major, version=None, key_by_default=True):
     """
     Adapt a pair to a major version of Corosync.
 
-    What pillar leaves open follows from what it says. With a key, traffic is encrypted: by 3.x over knet,
-    which alone can; by 1.x and 2.x with ``secauth``. Several links, or encryption, make 3.x's transport knet;
+    What pillar leaves open follows from what it says. Traffic is encrypted: by 3.x over knet, which alone
+    can; by 1.x and 2.x with ``secauth``. Several links, or encryption, make 3.x's transport knet;
     two rings give 1.x and 2.x a ``rrp_mode``; a quorum device, or the tie breaker, takes the place of
     ``two_node``.
 
@@ -47,6 +47,8 @@ def for_version(pair, major, version=None):
         1, 2 or 3.
     version
         Of the Corosync that is installed, as ``2.4.6``; without it, the newest of its major version is meant.
+    key_by_default
+        Whether a pillar that is silent on encryption gets it; if not, it gets the guide's settings.
 
     Returns the pair with ``corosync`` completed, and with ``major``; ``conf_check``, the command that tries
     the file, or ``None``; ``interfaces``, what it says of interfaces, a list of mappings with ``number`` and
@@ -58,7 +60,7 @@ def for_version(pair, major, version=None):
     said = _Said(pair.pop("places"), pair["pair"])
     refuse_all(_unknown(pair, major, version, said))
     corosync = overlaid(_OF_1 if major == 1 else {}, pair["corosync"])
-    for section, settings in _follows(pair, major, said).items():
+    for section, settings in _follows(pair, major, said, key_by_default).items():
         for key, value in settings.items():
             if not said.says(section, key):
                 corosync[section][key] = value
@@ -106,23 +108,26 @@ class _Said:
         return f"cmha:pairs:{self.pair}:nodes:{node['id']}:{key}"
 
 
-def _follows(pair, major, said):
+def _follows(pair, major, said, key_by_default):
     """What pillar leaves open, given what it says: by section."""
     totem = pair["corosync"]["totem"]
     several = len(pair["nodes"][0]["addresses"]) > 1
     six = ":" in pair["nodes"][0]["address"]
     quorum = pair["corosync"]["quorum"]
     follows = {"totem": {}, "quorum": {}}
+    # a pillar that chooses its own encryption, or no hash, gets just that
+    is_silent = not _wants_crypto(totem) and not said.says("totem", "crypto_hash")
+    has_key = pair["key_size"] or (key_by_default and is_silent)
     if major == 3:
-        secret = _wants_crypto(totem) or (pair["key_size"] and _may_have_crypto(totem, said))
+        secret = _wants_crypto(totem) or (has_key and _may_have_crypto(totem, said))
         if secret or several:
             follows["totem"]["transport"] = "knet"
-        if secret and pair["key_size"]:
+        if secret and has_key:
             follows["totem"].update(secauth="on", crypto_cipher="aes256", crypto_hash="sha256")
         if six and totem["transport"] == "udp":
             follows["totem"]["ip_version"] = "ipv6"
     else:
-        if pair["key_size"]:
+        if has_key:
             follows["totem"]["secauth"] = "on"
         if several:
             follows["totem"]["rrp_mode"] = "passive"

@@ -40,6 +40,7 @@ _OF_FILES = {
 _CONF, _KEY, _SBD = "cmha corosync.conf", "cmha corosync key", "cmha SBD's settings"
 _OF_STATES = {
     _KEY: Change("write", "Corosync's key"),
+    "cmha shared key": Change("write", "Corosync's key"),
     _SBD: Change("write", "SBD's configuration"),
     "cmha crmsh repository": Change("add", "the package repository for crmsh"),
     "cmha START=yes": Change("allow", "Corosync's init script", " to start it"),

@@ -217,6 +217,17 @@ class SentFinding(TypedDict):
     subject: Optional[str]
 
 
+class OwnKey(TypedDict):
+    """Corosync's key on a host, where pillar has none."""
+
+    fingerprint: Optional[str]  # of the key file, if there is one
+    is_in_use: bool  # Corosync runs with that key
+    is_awaited: bool  # the host keeps the guide's settings until the orchestration gives it a key
+
+
+SealedKey = TypedDict("SealedKey", {"sessions": dict[str, str], "key": str, "signature": str})
+
+
 class Fitness(ClouderaFacts):
     pillar: str  # a digest of the pillar that this host sees
     time: Time  # the host's clock
@@ -249,7 +260,7 @@ class Fitness(ClouderaFacts):
     firewall: Optional[str]  # the backend
     rules_not_loaded: Lately[list[SentFinding]]  # see cmha_packet_filter.find_missing_loader
     authenticated: bool  # Corosync will take no stranger's messages
-    own_key: Lately[Optional[str]]  # the fingerprint of a key that is needed, and not in pillar
+    key: Lately[Optional[OwnKey]]  # see shared_key.describe
     corosync_lacks: Lately[list[str]]  # see cmha_corosync.missing_features
     device_silent: Optional[str]  # why the quorum device doesn't answer
     device_is_new: Lately[bool]  # see cmha_qdevice.is_new
@@ -490,3 +501,4 @@ class Pending(TypedDict):
     invalid: Lately[Optional[str]]  # why Corosync refuses the plan, or Pacemaker wouldn't restart
     paused: Lately[Optional[Pause]]  # where a change waits, see cib.pause_mark.in_force
     takeover: Lately[dict[str, list[str]]]  # if planned and not ignored, see cmha_takeover.changes
+    key: Lately[Optional[OwnKey]]  # see shared_key.describe

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import glob
 import logging
 import os
 import sys
@@ -242,6 +243,19 @@ def ask_who_works(client: Any, *question: Any, **options: Any) -> Any:
 def accepted_minions(opts: Opts) -> set[str]:
     """The minions whose key the master has accepted."""
     return set(salt.key.get_key(opts).list_status("accepted")["minions"])
+
+
+def accepted_key(opts: Opts, minion: str) -> str | None:
+    """The public key that the master has accepted for a minion, in PEM."""
+    with _ONE_NEW_CLIENT:  # 3008 loads a cache's driver for it
+        keys = salt.key.get_key(opts).key_str(glob.escape(minion))
+    key: str | None = keys.get("minions", {}).get(minion)
+    return key
+
+
+def minion_key_file(opts: Opts) -> str:
+    """Where a minion has its private key, in PEM."""
+    return os.path.join(opts["pki_dir"], "minion.pem")
 
 
 def job_of_process(opts: Opts, pid: int) -> str | None:

@@ -2,7 +2,6 @@
 
 import pytest
 from day_two import (
-    KEY_FILE,
     SERVER,
     UNENCRYPTED,
     applied,
@@ -73,32 +72,26 @@ def test_a_cluster_name_rolls_through_the_pair(lab):
 
 
 def test_transport_and_encryption_change_on_both_hosts_at_once(lab):
-    key = lab.on("cms1", "sh", "-c", f"corosync-keygen -l >/dev/null; base64 -w0 {KEY_FILE}")
-    lab.on("cms2", "sh", "-c", f"umask 277; echo {key} | base64 -d > {KEY_FILE}")
     # from another cluster_name too: hosts with old and new values must not meet
-    with pillar(lab, "cluster_name: cmf", cms_alone("corosync: {totem: {transport: knet}}")):
+    keys = ["totem.crypto_cipher", "totem.crypto_hash", "totem.secauth", "totem.transport"]
+    with pillar(lab, "cluster_name: cmf", UNENCRYPTED):
         # an orchestration that ends after its first step leaves hosts that find each other when they boot
         states = lab.state(CMS, "cmha.prepare")
         for host in CMS:
             waits = states[host]["cmha corosync.conf waits for the orchestration"]["comment"]
             assert "totem.transport" in waits
-            assert "knet" not in lab.on(host, "cat", "/etc/corosync/corosync.conf")
+            assert "udpu" not in lab.on(host, "cat", "/etc/corosync/corosync.conf")
         with uninterrupted(lab):
             done = orchestrate(lab)
         assert (done.code, done.failed) == (0, [])
-        keys = ["totem.cluster_name", "totem.transport"]
-        assert applied(done) == dict.fromkeys(CMS, ("together", keys))
-        secret = "corosync: {totem: {transport: knet, secauth: 'on'}}"
-        with pillar(lab, "corosync: {totem: {transport: knet}}", secret):
-            with uninterrupted(lab):
-                done = orchestrate(lab)
-            assert (done.code, done.failed) == (0, [])
-            assert applied(done) == dict.fromkeys(CMS, ("together", ["totem.secauth"]))
-            _, data = lab.runner("cmha.preflight", "pair=cms")
-            assert not any("authenticated" in line for line in data["warnings"])
-            assert faults(lab) == []
-    with pillar(lab, "cluster_name: cmf", UNENCRYPTED):
-        assert orchestrate(lab).code == 0
+        assert applied(done) == dict.fromkeys(CMS, ("together", ["totem.cluster_name", *keys]))
+    with uninterrupted(lab):
+        done = orchestrate(lab)
+    assert (done.code, done.failed) == (0, [])
+    assert applied(done) == dict.fromkeys(CMS, ("together", keys))
+    _, data = lab.runner("cmha.preflight", "pair=cms")
+    assert not any("authenticated" in line for line in data["warnings"])
+    assert faults(lab) == []
 
 
 def test_the_active_host_crashes_in_the_middle_of_a_change(lab):

@@ -144,7 +144,9 @@ def rules(lab, host, backend):
 
 
 def apply(lab, sls, pillar=None, test=False):
-    pillar = {"cmha": {"firewall": {"save": True}, **(pillar or {})}}
+    # the guide's transport, which has two ports
+    udpu = {"corosync": {"totem": {"secauth": "off"}}}
+    pillar = {"cmha": {"firewall": {"save": True}, **udpu, **(pillar or {})}}
     return lab.state(CMS, sls, f"pillar={json.dumps(pillar)}", f"test={test}")
 
 

@@ -1,14 +1,13 @@
 """What somebody changes of the options that only some pairs have is seen and mended."""
 
 import pytest
-from day_two import KEY_FILE, orchestrate, pillar
+from day_two import orchestrate, pillar
 from drift import CHANGES, LOOKS, MORE_LOOKS, functions_of, not_mended, sh, states_of
 
 pytestmark = pytest.mark.lab(begins="converged cms")
 
 # What only a pair with everything has that pillar can ask of a host
 MORE = {
-    "cmha_corosync.authkey": sh('echo mine >>"$1"'),
     "cmha_daemons.installed": sh("dpkg --remove --force-depends sbd"),
     "cmha_sbd.configured": sh('echo SBD_WATCHDOG_TIMEOUT=99 >>"$1"'),
     "cmha_qdevice.certified": sh("rm -r /etc/corosync/qdevice/net/nssdb"),
@@ -28,9 +27,7 @@ def test_what_only_some_pairs_have(lab):
     chunks = states_of(lab, "cms")
     lab.on("master", "systemctl", "start", "salt-minion")
     lab.wait_for_minions("master")
-    key = lab.on(
-        "cms1", "sh", "-c", f"corosync-keygen -l >/dev/null; base64 -w0 {KEY_FILE}; rm {KEY_FILE}"
-    )
+    key = lab.on("cms1", "sh", "-c", "head -c 256 /dev/urandom | base64 -w0")
     with pillar(lab, "cluster_name: cmf", WITH_EVERYTHING.format(key=key)):
         assert orchestrate(lab).failed == []
         new = {name: each for name, each in states_of(lab, "cms").items() if name not in chunks}

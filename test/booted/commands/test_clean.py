@@ -32,7 +32,7 @@ def test_a_pair_is_taken_apart_and_its_service_goes_on(lab):
     if active_node(lab, "mgmt") == "mgmt2":
         lab.runner("cmha.failover", "mgmt")
     for host in MGMT:
-        lab.on(host, "sh", "-c", f"head -c 128 /dev/urandom > {KEY_FILE}")
+        lab.on(host, "test", "-e", KEY_FILE)
     began = time.monotonic()
     code, data = lab.runner("cmha.clean", "mgmt", "keep=mgmt2", "confirm=True")
     assert (code, data["error"]) == (0, None)
@@ -42,7 +42,7 @@ def test_a_pair_is_taken_apart_and_its_service_goes_on(lab):
         assert lab.code(host, "test", "-e", "/etc/corosync/corosync.conf") == 1
         assert lab.code(host, "test", "-e", KEY_FILE) == 1
         assert lab.code(host, "test", "-e", "/usr/lib/ocf/resource.d/cm/agent") == 1
-        assert "5404,5405" not in lab.on(host, "iptables-save")
+        assert "--dports 5405 " not in lab.on(host, "iptables-save")
         kept = host == "mgmt2"
         assert (lab.code(host, "service", AGENT, "status") == 0) == kept
         assert (lab.code(host, "systemctl", "is-enabled", "--quiet", AGENT) == 0) == kept

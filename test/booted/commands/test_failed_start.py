@@ -4,7 +4,18 @@ order."""
 from contextlib import contextmanager
 
 import pytest
-from day_two import SERVER, active_node, cms_alone, it_is_good, peer, pillar, served, status
+from day_two import (
+    SERVER,
+    SITE_UNENCRYPTED,
+    active_node,
+    cms_alone,
+    it_is_good,
+    orchestrated,
+    peer,
+    pillar,
+    served,
+    status,
+)
 from guide import wait_for
 
 pytestmark = pytest.mark.lab(begins="converged cms")
@@ -18,6 +29,10 @@ TOO_SMALL = "Corosync's packets of 1500 bytes don't reach"
 
 @pytest.fixture(scope="module")
 def active(lab):
+    """Of a pair with udpu: knet would find a small MTU by itself."""
+    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    lab.write_pillar(site.replace("site: lab", SITE_UNENCRYPTED))
+    orchestrated(lab)
     return active_node(lab)
 
 

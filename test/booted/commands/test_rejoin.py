@@ -54,12 +54,12 @@ def test_what_runs_outside_the_cluster_is_refused(lab, crashed):
 def test_confirmed_it_comes_back(lab, crashed):
     here, _ = crashed
     # the firewall's rules didn't survive
-    assert "5404,5405" not in lab.on(here, "iptables-save")
+    assert "--dports 5405 " not in lab.on(here, "iptables-save")
     # what is wrong in pillar about the other pair is not this one's concern
     with pillar(lab, "cluster_name: mgmt", "cluster_nane: mgmt"):
         printed, progress = lab.shown("cmha.rejoin", here, "confirm=True")
     assert f"Corosync and Pacemaker run on {here}, both nodes are online" in printed
     assert f"lab cms: start Corosync and Pacemaker on {here}" in progress
-    assert "5404,5405" in lab.on(here, "iptables-save")
+    assert "--dports 5405 " in lab.on(here, "iptables-save")
     assert faults(lab) == []
     assert active_node(lab) == peer(here)

@@ -212,7 +212,7 @@ def test_a_ruleset_that_lets_only_the_token_in(lab):
     it_is_good(lab)
 
 
-KNET = cms_alone("corosync: {totem: {transport: knet}}")
+NEEDS_RESTART = cms_alone("corosync: {totem: {netmtu: 1400}}")
 
 
 @pytest.mark.parametrize(
@@ -225,7 +225,7 @@ KNET = cms_alone("corosync: {totem: {transport: knet}}")
 def test_nothing_is_stopped_that_would_not_start_again(lab, spoil, mend, word):
     before = corosyncs(lab)
     lab.on("cms2", *spoil.split())
-    with pillar(lab, "cluster_name: cmf", KNET):
+    with pillar(lab, "cluster_name: cmf", NEEDS_RESTART):
         done = orchestrate(lab)
     lab.on("cms2", *mend.split())
     assert (done.code, corosyncs(lab)) == (1, before)
@@ -235,7 +235,7 @@ def test_nothing_is_stopped_that_would_not_start_again(lab, spoil, mend, word):
 def test_minions_that_only_test(lab):
     restart_minions(lab, "echo 'test: True' >/etc/salt/minion.d/test.conf", *CMS)
     lab.write_pillar(
-        lab.on("master", "cat", "/srv/pillar/cmha.sls").replace("cluster_name: cmf", KNET)
+        lab.on("master", "cat", "/srv/pillar/cmha.sls").replace("cluster_name: cmf", NEEDS_RESTART)
     )
     before, done = corosyncs(lab), orchestrate(lab)
     assert (done.code, corosyncs(lab)) == (1, before)

@@ -41,7 +41,14 @@ def failed(states):
     return [each["comment"] for each in states.values() if each["result"] is False]
 
 
+def test_the_key_has_to_be_in_pillar(by_ssh):
+    (line, *_) = failed(by_ssh("cms1", "state.apply", "cmha"))
+    assert "Without a master, the key must be in pillar" in line
+
+
 def test_bare_hosts_are_prepared_and_no_cluster_is_started(lab, by_ssh):
+    key = lab.on("master", "sh", "-c", "head -c 128 /dev/urandom | base64 -w0")
+    lab.on("master", "sed", "-i", f"/^cmha:/a\\  corosync: {{authkey: {key}}}", SITE)
     for host in CMS:
         states = by_ssh(host, "state.apply", "cmha")
         assert failed(states) == []

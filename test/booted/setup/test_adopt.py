@@ -54,9 +54,7 @@ def test_the_smallest_pillar_is_refused(lab, by_pcs):
     (line,) = done.failed
     assert done.code == 1
     for change in (
-        "corosync:totem:crypto_cipher aes256 -> none",
         "corosync:totem:token 5000 -> none",
-        "corosync:totem:transport knet -> udpu",
         "pacemaker:properties:no-quorum-policy stop -> ignore",
         "pacemaker:rsc_defaults:resource-stickiness 1000 -> 100",
     ):

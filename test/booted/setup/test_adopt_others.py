@@ -85,8 +85,7 @@ def test_a_pair_of_crmsh_with_fencing(ready):
         # with the secrets, where its comments say
         pillar = yaml.safe_load(printed)
         pair = pillar["cmha"]["pairs"]["cms"]
-        assert "corosync:authkey" in printed
-        pair["corosync"]["authkey"] = key
+        assert "Corosync's key is left out" in printed
         for host in CMS:
             assert f"pacemaker:primitives:ipmi-{host}:params:password" in printed
             pair["pacemaker"]["primitives"][f"ipmi-{host}"]["params"]["password"] = BMC_PASSWORD

@@ -1,6 +1,7 @@
 """Pairs that somebody has set up by hand, after the guide."""
 
 import pytest
+from day_two import SITE_UNENCRYPTED, pillar
 from guide import AGENT_FILE, PAIRS, follow
 
 pytestmark = pytest.mark.lab(begins="converged")
@@ -44,7 +45,8 @@ def test_the_guide_by_hand_gives_the_same_and_is_gone_on_with(lab, orchestrated,
 
     replaced = ["/etc/corosync/corosync.conf", *([AGENT_FILE] if name == "mgmt" else [])]
     by_hand = {path: lab.on(active, "cat", path) for path in replaced}
-    done = lab.orchestrate()
+    with pillar(lab, "site: lab", SITE_UNENCRYPTED):
+        done = lab.orchestrate()
     assert (done.code, done.failed) == (0, [])
     assert running(lab, pair) == (active, pid)
     for path, text in by_hand.items():

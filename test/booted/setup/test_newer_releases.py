@@ -1,6 +1,7 @@
 """Debian's hosts with traits of newer releases of Corosync, and of RHEL's journal. One story, in order."""
 
 import pytest
+from day_two import SITE_UNENCRYPTED, pillar
 from labs import CMS, booted_pair
 
 pytestmark = pytest.mark.lab  # which begins from no state of the tests' own lab
@@ -32,7 +33,8 @@ def write(lab, host, path, text):
 def test_a_build_without_udpu_is_refused_before_anything_is_touched(lab):
     write(lab, "cms2", STAND_IN, STRICT_BUILD)
     lab.on("cms2", "chmod", "+x", STAND_IN)
-    done = lab.orchestrate()
+    with pillar(lab, "site: lab", SITE_UNENCRYPTED):
+        done = lab.orchestrate()
     lab.on("cms2", "rm", STAND_IN)
     assert done.code != 0
     assert "Corosync on cms2 is built without udpu and unencrypted traffic" in done.printed

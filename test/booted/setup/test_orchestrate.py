@@ -83,14 +83,14 @@ def test_a_wrong_pillar_touches_nothing(lab, wrong_pillar):
     assert called.returncode != 0
 
 
-NOT_HEARD = "the hosts can't reach each other on UDP 5404 and 5405 yet"
+NOT_HEARD = "the hosts can't reach each other on UDP 5405 yet"
 
 
 def test_preflight_tries_whether_bare_hosts_hear_each_other(lab, other_rules):
     lab.on("master", "salt-run", "saltutil.sync_all")
     before = {host: touchable(lab, host) for host in CMS}
     code, data = lab.runner("cmha.preflight")
-    assert (code, data["errors"], len(data["warnings"])) == (0, [], 4)
+    assert (code, data["errors"], len(data["warnings"])) == (0, [], 2)
     assert not any(NOT_HEARD in line for line in data["warnings"])
     assert {host: touchable(lab, host) for host in CMS} == before
 
@@ -181,9 +181,9 @@ def test_nothing_starts_at_boot(lab, orchestrated, host):
 def test_the_firewall_lets_the_pair_in_and_out(lab, orchestrated, host):
     rules = lab.on(host, "iptables-save").splitlines()
     pair = ("192.0.2.11", "192.0.2.12") if host in CMS else ("192.0.2.21", "192.0.2.22")
-    ours = sorted(rule for rule in rules if "5404,5405" in rule)
+    ours = sorted(rule for rule in rules if "--dports 5405 " in rule)
     assert ours == sorted(
-        f"-A {chain} {side} {address}/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT"
+        f"-A {chain} {side} {address}/32 -p udp -m multiport --dports 5405 -j ACCEPT"
         for chain, side in (("INPUT", "-s"), ("OUTPUT", "-d"))
         for address in pair
     )
@@ -263,9 +263,9 @@ def no_change(answers):
         ),
         # it is known before Corosync is asked
         (
-            "secauth: 'on'",
+            "keyfile: /etc/corosync/another",
             "cmha corosync key",
-            "cms1 has no /etc/corosync/authkey: set cmha:corosync:authkey in pillar",
+            "cms1 has no /etc/corosync/another: run the orchestration, or set cmha:corosync:authkey",
         ),
     ],
 )

@@ -1,15 +1,12 @@
 """One short case each of what has long stories elsewhere, so that every change meets it. The tests tell one
 story, in their order."""
 
-import base64
-
 import pytest
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from day_two import (
     INSTALL_VERSION,
     PAGE,
     SERVER,
-    UNENCRYPTED,
     WITH_DEVICE,
     WITHOUT_DEVICE,
     acted,
@@ -73,26 +70,22 @@ def test_nothing_moves_to_a_newer_server(lab):
     it_is_good(lab)
 
 
-def test_a_lost_key_and_swapped_nodeids_change_nothing(lab):
+def test_a_plain_transport_and_swapped_nodeids_change_nothing(lab):
     def running():
         return corosyncs(lab), [lab.on(host, "cat", "/etc/corosync/corosync.conf") for host in CMS]
 
-    key = base64.b64encode(bytes(range(256))).decode()
-    with pillar(lab, "cluster_name: cmf", cms_alone(f"corosync: {{authkey: {key}}}")):
-        orchestrated(lab)
     before = running()
     with (
+        pillar(lab, "cluster_name: cmf", cms_alone("corosync: {totem: {transport: udpu}}")),
         pillar(lab, "cms1: {nodeid: 1", "cms1: {nodeid: 2"),
         pillar(lab, "cms2: {nodeid: 2", "cms2: {nodeid: 1"),
     ):
         done, states = lab.orchestrate(), lab.state(CMS)
     assert done.code == 1
     for said in (done.printed, *map(str, states.values())):
-        assert "turn encryption off: " in said
+        assert "turn encryption off" in said
         assert "nodes:cms1:nodeid 1 -> 2" in said
     assert running() == before
-    with pillar(lab, "cluster_name: cmf", UNENCRYPTED):
-        orchestrated(lab)
 
 
 def test_sbd_fences_the_active_host(lab):

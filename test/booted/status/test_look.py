@@ -68,10 +68,7 @@ def test_preflight_finds_nothing_against_good_pairs_and_warns(lab):
     assert data["sites"] == {"lab": ["cms", "mgmt"]}
     for pair in ("cms", "mgmt"):
         said = [each for each in data["warnings"] if each.startswith(f"site lab, pair {pair}: ")]
-        assert [("authenticated" in each, "fencing is off" in each) for each in said] == [
-            (True, False),
-            (False, True),
-        ]
+        assert ["fencing is off" in each for each in said] == [True]
 
 
 def test_preflight_names_what_is_wrong_on_a_host(lab):

@@ -21,6 +21,8 @@ WITHOUT_DEVICE, WITH_DEVICE = (
 )
 DEVICE_REMOVED = "cluster_name: cmf\n      corosync: {quorum: {two_node: 1}}"
 UNENCRYPTED = "cluster_name: cmf\n      corosync: {totem: {secauth: 'off'}}"
+# The same for the whole site, in place of its name
+SITE_UNENCRYPTED = "site: lab\n  corosync: {totem: {secauth: 'off'}}"
 # The stand-in is no package, so an empty one gives it the version $1
 INSTALL_VERSION = """
 mkdir -p /root/package/DEBIAN
@@ -144,7 +146,7 @@ def uninterrupted(lab):
     assert seen["asked"] > 20
     assert seen["missed"] == []
     services = [spell.service for spell in lab.active(began)]
-    assert ({SERVER} if lab.is_cms_alone else {SERVER, AGENT}) <= set(services)
+    assert ({SERVER} if lab.hosts_of_pairs == CMS else {SERVER, AGENT}) <= set(services)
     assert len(services) == len(set(services)), lab.active(began)
 
 

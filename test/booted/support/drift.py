@@ -39,6 +39,7 @@ iptables -A OUTPUT -d 203.0.113.99 -j DROP
 # By function, how what it cares for is changed by somebody. PEER's daemons, so that the service stays.
 CHANGES = {
     "file.managed": sh('echo "# mine" >>"$1"'),
+    "cmha_corosync.authkey": sh('echo mine >>"$1"'),
     "cmha_corosync.rotated": sh('rm "$1"'),
     "file.directory": sh('[ ! -e "$1" ] || mv "$1" "$1.away"'),  # or it went with its parent
     "file.absent": sh('mkdir -p "$(dirname "$1")"; touch "$1"'),
@@ -63,7 +64,6 @@ LOOKS = {
     "cmd.run": "follows a change of the files of systemd, which are states of their own",
     "cmha_corosync.no_other_cluster": "of a stranger's cluster preflight tells",
     "cmha_corosync.packaged_cluster_absent": "the packages' own cluster runs where the pair's doesn't",
-    "cmha_corosync.authkey": "there is no key in the lab's pillar",
     "cmha_corosync.applied": "after a start only; what waits for one is asked apart",
     "cmha_packet_filter.kept": "no rules are loaded at boot here: see test_firewalls.py",
     "cmha_resource_agent.answers": "an ocf agent's file has a state of its own, an init script a package",

@@ -5,7 +5,7 @@ from contextlib import contextmanager
 
 import pytest
 from cmhalab.settings import FORMULA_ON_MASTER
-from day_two import active_node, it_is_good, orchestrated, peer, status
+from day_two import active_node, applied, it_is_good, orchestrated, peer, status
 from labs import CMS, booted_pair
 from older_formula import ON_MASTER, archive, serve
 from recovering import server_pid
@@ -36,12 +36,12 @@ def server(lab):
 
 def highstates(lab):
     """What changed, by host."""
-    applied = lab.state(CMS)
-    for host, states in applied.items():
+    returned = lab.state(CMS)
+    for host, states in returned.items():
         assert all(each["result"] for each in states.values()), (host, states)
     return {
         host: [name for name, each in states.items() if each["changes"]]
-        for host, states in applied.items()
+        for host, states in returned.items()
     }
 
 
@@ -159,7 +159,12 @@ def test_highstates_are_safe(releases):
         it_is_good(releases)
 
 
-def test_the_orchestration_restarts_nothing(releases):
+def test_the_orchestration_brings_a_key_and_then_restarts_nothing(releases):
+    before = server(releases)
+    with releases.client() as seen:
+        done = orchestrated(releases)
+    assert (server(releases), seen["missed"]) == (before, [])
+    assert all("totem.secauth" in keys for _, keys in applied(done).values())
     with untouched(releases):
         assert orchestrated(releases).restarted == {}
         assert orchestrated(releases).changed == {}

@@ -150,7 +150,7 @@ cms1:
           chain: INPUT
           family: ipv4
           id: INPUT cms1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
+          match: {dports: '5405', proto: udp, source: 192.0.2.11}
     cmha no firewall INPUT cms2:
       cmha_packet_filter.absent:
         backend: iptables
@@ -162,7 +162,7 @@ cms1:
           chain: INPUT
           family: ipv4
           id: INPUT cms2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
+          match: {dports: '5405', proto: udp, source: 192.0.2.12}
     cmha no firewall OUTPUT cms1:
       cmha_packet_filter.absent:
         backend: iptables
@@ -174,7 +174,7 @@ cms1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms1
-          match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.11, dports: '5405', proto: udp}
     cmha no firewall OUTPUT cms2:
       cmha_packet_filter.absent:
         backend: iptables
@@ -186,7 +186,7 @@ cms1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms2
-          match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.12, dports: '5405', proto: udp}
     cmha no firewall at boot:
       cmha_packet_filter.not_kept:
         backend: iptables
@@ -194,19 +194,19 @@ cms1:
         - chain: INPUT
           family: ipv4
           id: INPUT cms1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
+          match: {dports: '5405', proto: udp, source: 192.0.2.11}
         - chain: INPUT
           family: ipv4
           id: INPUT cms2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
+          match: {dports: '5405', proto: udp, source: 192.0.2.12}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT cms1
-          match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.11, dports: '5405', proto: udp}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT cms2
-          match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.12, dports: '5405', proto: udp}
         save: false
         saved:
           ipv4: /etc/iptables/rules.v4
@@ -264,6 +264,14 @@ cms1:
           cmha-start-guard:
             references: [cloudera-scm-server]
   cmha.corosync:
+    cmha corosync key:
+      cmha_corosync.authkey:
+        name: /etc/corosync/authkey
+        needed: true
+        require:
+        - {sls: cmha.packages}
+        require_in:
+        - {file: cmha corosync.conf}
     cmha corosync state directory:
       file.directory:
         name: /var/lib/corosync
@@ -279,8 +287,10 @@ cms1:
           # Written by Salt (cmha) on cms1; the source is the pillar of site east.
           totem {
               cluster_name: cmf
-              secauth: off
-              transport: udpu
+              crypto_cipher: aes256
+              crypto_hash: sha256
+              secauth: on
+              transport: knet
               version: 2
           }
 
@@ -354,7 +364,7 @@ cms1:
           chain: INPUT
           family: ipv4
           id: INPUT cms1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
+          match: {dports: '5405', proto: udp, source: 192.0.2.11}
     cmha firewall INPUT cms2:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -366,7 +376,7 @@ cms1:
           chain: INPUT
           family: ipv4
           id: INPUT cms2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
+          match: {dports: '5405', proto: udp, source: 192.0.2.12}
     cmha firewall OUTPUT cms1:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -378,7 +388,7 @@ cms1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms1
-          match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.11, dports: '5405', proto: udp}
     cmha firewall OUTPUT cms2:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -390,7 +400,7 @@ cms1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms2
-          match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.12, dports: '5405', proto: udp}
     cmha firewall at boot:
       cmha_packet_filter.kept:
         backend: iptables
@@ -398,19 +408,19 @@ cms1:
         - chain: INPUT
           family: ipv4
           id: INPUT cms1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
+          match: {dports: '5405', proto: udp, source: 192.0.2.11}
         - chain: INPUT
           family: ipv4
           id: INPUT cms2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
+          match: {dports: '5405', proto: udp, source: 192.0.2.12}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT cms1
-          match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.11, dports: '5405', proto: udp}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT cms2
-          match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.12, dports: '5405', proto: udp}
         save: false
         saved:
           ipv4: /etc/iptables/rules.v4
@@ -614,6 +624,13 @@ cms1:
         user: root
     cmha server agent asks by:
       pkg.installed: {name: curl, unless: command -v curl}
+  cmha.shared_key:
+    cmha shared key:
+      cmha_corosync.key_taken:
+        name: /etc/corosync/authkey
+        require:
+        - {sls: cmha.identity}
+        - {sls: cmha.packages}
   cmha.start:
     cmha both nodes have joined:
       crm.joined:
@@ -727,10 +744,9 @@ cms1:
         timeout: 600
   cmha.waiting:
     cmha corosync.conf waits for the orchestration:
-      test.show_notification: {text: 'Corosync''s files stay as they are on cms1. Pillar has new values
-          for nothing, and both hosts of the pair have to be restarted with them. To do that while cloudera-scm-server
-          keeps running, run: salt-run state.orch cmha.orchestrate pillar=''{cmha_only: {sites: east,
-          pair: cms}}'''}
+      test.show_notification: {text: 'cms1 has no key for Corosync yet, so corosync.conf isn''t written.
+          To give the host its pair''s key, run: salt-run state.orch cmha.orchestrate pillar=''{cmha_only:
+          {sites: east, pair: cms}}'''}
 mgmt1:
   cmha.agent:
     cmha ocf agent:
@@ -883,7 +899,7 @@ mgmt1:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
+          match: {dports: '5405', proto: udp, source: 192.0.2.21}
     cmha no firewall INPUT mgmt2:
       cmha_packet_filter.absent:
         backend: iptables
@@ -895,7 +911,7 @@ mgmt1:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
+          match: {dports: '5405', proto: udp, source: 192.0.2.22}
     cmha no firewall OUTPUT mgmt1:
       cmha_packet_filter.absent:
         backend: iptables
@@ -907,7 +923,7 @@ mgmt1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt1
-          match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.21, dports: '5405', proto: udp}
     cmha no firewall OUTPUT mgmt2:
       cmha_packet_filter.absent:
         backend: iptables
@@ -919,7 +935,7 @@ mgmt1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt2
-          match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.22, dports: '5405', proto: udp}
     cmha no firewall at boot:
       cmha_packet_filter.not_kept:
         backend: iptables
@@ -927,19 +943,19 @@ mgmt1:
         - chain: INPUT
           family: ipv4
           id: INPUT mgmt1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
+          match: {dports: '5405', proto: udp, source: 192.0.2.21}
         - chain: INPUT
           family: ipv4
           id: INPUT mgmt2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
+          match: {dports: '5405', proto: udp, source: 192.0.2.22}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt1
-          match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.21, dports: '5405', proto: udp}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt2
-          match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.22, dports: '5405', proto: udp}
         save: false
         saved:
           ipv4: /etc/iptables/rules.v4
@@ -1006,6 +1022,14 @@ mgmt1:
           cmha-start-guard:
             references: [cloudera-scm-agent]
   cmha.corosync:
+    cmha corosync key:
+      cmha_corosync.authkey:
+        name: /etc/corosync/authkey
+        needed: true
+        require:
+        - {sls: cmha.packages}
+        require_in:
+        - {file: cmha corosync.conf}
     cmha corosync state directory:
       file.directory:
         name: /var/lib/corosync
@@ -1021,8 +1045,10 @@ mgmt1:
           # Written by Salt (cmha) on mgmt1; the source is the pillar of site east.
           totem {
               cluster_name: mgmt
-              secauth: off
-              transport: udpu
+              crypto_cipher: aes256
+              crypto_hash: sha256
+              secauth: on
+              transport: knet
               version: 2
           }
 
@@ -1096,7 +1122,7 @@ mgmt1:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
+          match: {dports: '5405', proto: udp, source: 192.0.2.21}
     cmha firewall INPUT mgmt2:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -1108,7 +1134,7 @@ mgmt1:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
+          match: {dports: '5405', proto: udp, source: 192.0.2.22}
     cmha firewall OUTPUT mgmt1:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -1120,7 +1146,7 @@ mgmt1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt1
-          match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.21, dports: '5405', proto: udp}
     cmha firewall OUTPUT mgmt2:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -1132,7 +1158,7 @@ mgmt1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt2
-          match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.22, dports: '5405', proto: udp}
     cmha firewall at boot:
       cmha_packet_filter.kept:
         backend: iptables
@@ -1140,19 +1166,19 @@ mgmt1:
         - chain: INPUT
           family: ipv4
           id: INPUT mgmt1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
+          match: {dports: '5405', proto: udp, source: 192.0.2.21}
         - chain: INPUT
           family: ipv4
           id: INPUT mgmt2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
+          match: {dports: '5405', proto: udp, source: 192.0.2.22}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt1
-          match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.21, dports: '5405', proto: udp}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt2
-          match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.22, dports: '5405', proto: udp}
         save: false
         saved:
           ipv4: /etc/iptables/rules.v4
@@ -1436,6 +1462,13 @@ mgmt1:
         user: root
     cmha server agent asks by:
       pkg.installed: {name: curl, unless: command -v curl}
+  cmha.shared_key:
+    cmha shared key:
+      cmha_corosync.key_taken:
+        name: /etc/corosync/authkey
+        require:
+        - {sls: cmha.identity}
+        - {sls: cmha.packages}
   cmha.start:
     cmha both nodes have joined:
       crm.joined:
@@ -1549,7 +1582,6 @@ mgmt1:
         timeout: 600
   cmha.waiting:
     cmha corosync.conf waits for the orchestration:
-      test.show_notification: {text: 'Corosync''s files stay as they are on mgmt1. Pillar has new values
-          for nothing, and both hosts of the pair have to be restarted with them. To do that while cloudera-scm-agent
-          keeps running, run: salt-run state.orch cmha.orchestrate pillar=''{cmha_only: {sites: east,
-          pair: mgmt}}'''}
+      test.show_notification: {text: 'mgmt1 has no key for Corosync yet, so corosync.conf isn''t written.
+          To give the host its pair''s key, run: salt-run state.orch cmha.orchestrate pillar=''{cmha_only:
+          {sites: east, pair: mgmt}}'''}

@@ -16,8 +16,41 @@ cms1:
   cmha.clean:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
+    cmha no firewall INPUT cms1:
+      cmha_packet_filter.absent:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha no firewall INPUT cms2:
+      cmha_packet_filter.absent:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha no firewall OUTPUT cms1:
+      cmha_packet_filter.absent:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha no firewall OUTPUT cms2:
+      cmha_packet_filter.absent:
+        rule:
+          match: {dports: '5404,5405'}
     cmha no firewall at boot:
       cmha_packet_filter.not_kept:
+        rules:
+        - chain: INPUT
+          family: ipv4
+          id: INPUT cms1
+          match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
+        - chain: INPUT
+          family: ipv4
+          id: INPUT cms2
+          match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
+        - chain: OUTPUT
+          family: ipv4
+          id: OUTPUT cms1
+          match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
+        - chain: OUTPUT
+          family: ipv4
+          id: OUTPUT cms2
+          match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.cluster:
@@ -33,7 +66,7 @@ cms1:
           compatibility: whitetank
 
           totem {
-              secauth: off
+              secauth: on
               transport: udpu
               version: 2
               interface {
@@ -73,8 +106,41 @@ cms1:
           logger_subsys:
             AMF: {debug: 'off'}
   cmha.firewall:
+    cmha firewall INPUT cms1:
+      cmha_packet_filter.allowed:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha firewall INPUT cms2:
+      cmha_packet_filter.allowed:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha firewall OUTPUT cms1:
+      cmha_packet_filter.allowed:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha firewall OUTPUT cms2:
+      cmha_packet_filter.allowed:
+        rule:
+          match: {dports: '5404,5405'}
     cmha firewall at boot:
       cmha_packet_filter.kept:
+        rules:
+        - chain: INPUT
+          family: ipv4
+          id: INPUT cms1
+          match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
+        - chain: INPUT
+          family: ipv4
+          id: INPUT cms2
+          match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
+        - chain: OUTPUT
+          family: ipv4
+          id: OUTPUT cms1
+          match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
+        - chain: OUTPUT
+          family: ipv4
+          id: OUTPUT cms2
+          match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.guard: isn't there
@@ -112,8 +178,41 @@ mgmt1:
   cmha.clean:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
+    cmha no firewall INPUT mgmt1:
+      cmha_packet_filter.absent:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha no firewall INPUT mgmt2:
+      cmha_packet_filter.absent:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha no firewall OUTPUT mgmt1:
+      cmha_packet_filter.absent:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha no firewall OUTPUT mgmt2:
+      cmha_packet_filter.absent:
+        rule:
+          match: {dports: '5404,5405'}
     cmha no firewall at boot:
       cmha_packet_filter.not_kept:
+        rules:
+        - chain: INPUT
+          family: ipv4
+          id: INPUT mgmt1
+          match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
+        - chain: INPUT
+          family: ipv4
+          id: INPUT mgmt2
+          match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
+        - chain: OUTPUT
+          family: ipv4
+          id: OUTPUT mgmt1
+          match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
+        - chain: OUTPUT
+          family: ipv4
+          id: OUTPUT mgmt2
+          match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.cluster:
@@ -129,7 +228,7 @@ mgmt1:
           compatibility: whitetank
 
           totem {
-              secauth: off
+              secauth: on
               transport: udpu
               version: 2
               interface {
@@ -169,8 +268,41 @@ mgmt1:
           logger_subsys:
             AMF: {debug: 'off'}
   cmha.firewall:
+    cmha firewall INPUT mgmt1:
+      cmha_packet_filter.allowed:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha firewall INPUT mgmt2:
+      cmha_packet_filter.allowed:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha firewall OUTPUT mgmt1:
+      cmha_packet_filter.allowed:
+        rule:
+          match: {dports: '5404,5405'}
+    cmha firewall OUTPUT mgmt2:
+      cmha_packet_filter.allowed:
+        rule:
+          match: {dports: '5404,5405'}
     cmha firewall at boot:
       cmha_packet_filter.kept:
+        rules:
+        - chain: INPUT
+          family: ipv4
+          id: INPUT mgmt1
+          match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
+        - chain: INPUT
+          family: ipv4
+          id: INPUT mgmt2
+          match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
+        - chain: OUTPUT
+          family: ipv4
+          id: OUTPUT mgmt1
+          match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
+        - chain: OUTPUT
+          family: ipv4
+          id: OUTPUT mgmt2
+          match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.guard: isn't there

@@ -39,6 +39,23 @@ def pair_of(report):
     return pair
 
 
+def notes_of(report):
+    """But for the one that every pair of the guide gets."""
+    return [note for note in report["notes"] if not note.startswith("Corosync has no key")]
+
+
+@pytest.mark.parametrize("version", ["2.4.5", "3.1.7"])
+def test_a_pair_without_a_key_keeps_that_and_is_told_the_safe_way(adopt, version):
+    report = adopt(version=version)
+    assert pair_of(report)["corosync"]["totem"] == {"secauth": "off"}
+    (note,) = report["notes"]
+    assert "remove secauth" in note
+
+
+def test_a_pair_with_a_key_gets_no_secauth_off(adopt):
+    assert "secauth" not in pair_of(adopt(conf=KNET))["corosync"]["totem"]
+
+
 def test_what_is_printed_is_the_pillar_and_nothing_else(adopt, load_file):
     xml = cib(properties={"cluster-recheck-interval": "007"}).replace(
         "<nodes>", '<nodes><node id="3" uname="old"/>'
@@ -48,7 +65,7 @@ def test_what_is_printed_is_the_pillar_and_nothing_else(adopt, load_file):
     assert report["retcode"] == 0
     assert printed.startswith("#!yaml\n")
     assert salt.utils.yaml.safe_load(printed) == report["pillar"]
-    assert report["notes"][0].endswith("crm_node --force --remove old")
+    assert notes_of(report)[0].endswith("crm_node --force --remove old")
     assert pair_of(report)["nodes"] == {
         "cms1.example.com": {"nodeid": 1, "address": "192.0.2.11", "name": "cms1"},
         "cms2.example.com": {"nodeid": 2, "address": "192.0.2.12", "name": "cms2"},
@@ -57,9 +74,9 @@ def test_what_is_printed_is_the_pillar_and_nothing_else(adopt, load_file):
 
 def test_a_peer_with_another_minion_id(adopt):
     report = adopt(minions=("cms1", "b"))
-    assert "peer=MINION" in report["notes"][0]
+    assert "peer=MINION" in notes_of(report)[0]
     report = adopt(minions=("cms1", "b"), peer="b")
-    assert (list(pair_of(report)["nodes"]), report["notes"]) == (["cms1", "b"], [])
+    assert (list(pair_of(report)["nodes"]), notes_of(report)) == (["cms1", "b"], [])
 
 
 @pytest.mark.parametrize("peer", ["cms3", "cms2.other.org", "cms1"])
@@ -74,7 +91,7 @@ def test_jinja_finds_nothing_in_values_or_comments(adopt):
     other = {"agent": "ocf:heartbeat:Dummy", "params": {"fake": code}}
     xml = cib(primitives={**by_hand.GUIDES_CIB["primitives"], "other": other})
     report = adopt(xml=xml.replace("<nodes>", f'<nodes><node id="3" uname="{code}"/>'))
-    assert code in report["notes"][0] and code in str(report["pillar"])
+    assert code in notes_of(report)[0] and code in str(report["pillar"])
     assert jinja2.Template(report["yaml"]).render() == report["yaml"].rstrip()
     assert salt.utils.yaml.safe_load(report["yaml"]) == report["pillar"]
 
@@ -85,7 +102,7 @@ def test_no_secret_is_in_it(adopt):
     report = adopt(conf=KNET.replace("version: 2", "version: 2\nkey: hunter3"), xml=xml)
     assert "hunter" not in str(report)
     assert pair_of(report)["pacemaker"]["primitives"]["bmc"]["params"] == {"ip": "10.2.0.1"}
-    notes = " ".join(report["notes"])
+    notes = " ".join(notes_of(report))
     assert "pacemaker:primitives:bmc:params:password is left out" in notes
     assert "Add it as corosync:authkey" in notes
 
@@ -93,7 +110,7 @@ def test_no_secret_is_in_it(adopt):
 def test_what_pillar_cannot_say_is_named(adopt):
     report = adopt(conf=GUIDE + "nozzle {\nname: tap0\n}\n")
     assert "nozzle" not in pair_of(report)["corosync"]
-    assert "cmha changes corosync:nozzle:name tap0 -> none" in report["notes"][-1]
+    assert "cmha changes corosync:nozzle:name tap0 -> none" in notes_of(report)[-1]
 
 
 @pytest.mark.parametrize(
@@ -130,7 +147,7 @@ def test_devices_that_would_fence_each_other_at_once_get_a_delay(adopt, devices,
     report = adopt(xml=fenced_by(**devices))
     primitives = pair_of(report)["pacemaker"]["primitives"]
     assert [primitives[name]["params"].get("pcmk_delay_base") for name in devices] == delays
-    assert [note.split(".")[0] for note in report["notes"]] == [
+    assert [note.split(".")[0] for note in notes_of(report)] == [
         "pcmk_delay_base was added to a" for delay in delays if delay
     ]
 
@@ -139,7 +156,7 @@ def test_what_preflight_will_refuse_of_the_fencing_is_named(adopt):
     xml = fenced_by(
         a={"pcmk_host_list": "cms1", "delay": 9}, b={"pcmk_host_list": "cms2", "method": "cycle"}
     )
-    (note,) = adopt(xml=xml)["notes"]
+    (note,) = notes_of(adopt(xml=xml))
     assert note.startswith("Preflight will fail until you fix this: ")
     assert "primitives:b:params:method: with cycle" in note
 
@@ -156,13 +173,13 @@ def test_an_administrators_stop_is_not_in_it(adopt):
 
 def test_sbds_settings_are_given_as_pillar_in_a_note(adopt):
     sbd = {"SBD_DEVICE": "/dev/disk/by-id/a;/dev/disk/by-id/b", "SBD_WATCHDOG_TIMEOUT": "15"}
-    (note,) = adopt(sbd=sbd)["notes"]
+    (note,) = notes_of(adopt(sbd=sbd))
     (fencing,) = re.findall(r"fencing: \{.*\}", note)
     assert salt.utils.yaml.safe_load(fencing) == {"fencing": {"sbd": sbd}}
 
 
 def test_a_cluster_without_a_name_is_told_that_it_gets_one(adopt):
-    (note,) = adopt(conf=GUIDE.replace("cluster_name: cmf", ""))["notes"]
+    (note,) = notes_of(adopt(conf=GUIDE.replace("cluster_name: cmf", "")))
     assert note.startswith("corosync.conf has no cluster_name")
 
 
@@ -177,7 +194,7 @@ def test_a_service_by_another_name_without_a_monitor_keeps_its_timeouts(adopt, s
     primitive = {"agent": "lsb:cloudera-scm-server", "operations": start}
     report = adopt(xml=cib(primitives={"cm": primitive}, op_defaults={"timeout": "600"}))
     found = pair_of(report)["pacemaker"]["primitives"]["cm"]["operations"]
-    assert (found, report["notes"]) == ({**start, "monitor": {"interval": "30s"}}, [])
+    assert (found, notes_of(report)) == ({**start, "monitor": {"interval": "30s"}}, [])
 
 
 def test_a_pair_of_agents(adopt):
@@ -192,7 +209,7 @@ def test_corosync_1_has_no_node_list(adopt):
         "mcastport: 5405\n}\ntransport: udpu\n}\nservice {\nname: pacemaker\nver: 1\n}\n"
     )
     report = adopt(conf=conf, version="1.4.7")
-    assert (report["errors"], report["notes"]) == ([], [])
+    assert (report["errors"], notes_of(report)) == ([], [])
     assert [each["name"] for each in pair_of(report)["nodes"].values()] == ["cms1", "cms2"]
 
 

@@ -63,6 +63,15 @@ def orchestration(pure, monkeypatch, tmp_path):
 OPTS = {"test": False}
 
 
+def test_no_host_is_prepared_if_the_key_cannot_be_sealed(orchestration, monkeypatch):
+    def fail(*_):
+        raise orchestration.HostError("h1 doesn't answer")
+
+    monkeypatch.setattr(orchestration.key_sharing, "to_options", fail)
+    ret = applied(orchestration, "cmha.prepare")
+    assert (ret["result"], ret["comment"], orchestration.asked) == (False, "h1 doesn't answer", [])
+
+
 def applied(module, sls="cmha.host", what="prepare", *, test=False, hosts=("h1", "h2")):
     return module.apply(
         {"test": test}, f"east cms: {what}", site="east", pair=CMS, hosts=list(hosts), sls=sls

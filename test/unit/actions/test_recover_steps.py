@@ -3,10 +3,11 @@
 import time
 
 import pytest
+from facts import AWAITED, own_key
 from played import facts_of, faults, stage
 from played.world import NEWER, Flaw
 
-from _cmha.actions import joining, recover_steps
+from _cmha.actions import joining, key_sharing, recover_steps
 from _cmha.master.client import HostError, Interrupted
 from _cmha.reports import patch_runs
 
@@ -253,6 +254,26 @@ def test_corosyncs_files_are_written_before_a_start_only_if_they_differ(played, 
     played.master.answers["cmha_host.pending"] = lambda host, **_: {"unwritten": differ and host}
     assert played.after(both=CRASH).recover().code == 0
     assert bool(asked(played, "cmha.corosync")) == differ
+
+
+@pytest.mark.parametrize(
+    ("keys", "senders"),
+    [
+        ((AWAITED, AWAITED), []),
+        ((own_key("a"), own_key("a")), []),
+        ((AWAITED, own_key("a")), ["cms2"]),
+        ((own_key("a"), own_key("b")), ["cms1"]),
+    ],
+)
+def test_both_hosts_are_started_with_the_same_key(played, monkeypatch, keys, senders):
+    of_host, sealed_by = dict(zip(("cms1", "cms2"), keys)), []
+    played.master.answers["cmha_host.pending"] = lambda host, **_: {
+        "unwritten": [],
+        "key": of_host[host],
+    }
+    monkeypatch.setattr(key_sharing, "seal", lambda *said: sealed_by.append(said[-1]) or {})
+    assert played.after(both=CRASH).recover().code == 0
+    assert (sealed_by, bool(asked(played, "cmha.corosync"))) == (senders, bool(senders))
 
 
 @pytest.mark.parametrize("differ", [True, False])

@@ -1,11 +1,12 @@
 """A host that comes back to its cluster."""
 
 import pytest
+from facts import AWAITED, own_key
 from masters import PAIR
 from pair_at_master import FAILURE, fails
 
+from _cmha.actions import key_sharing, start
 from _cmha.actions import rejoin as cmha_rejoin
-from _cmha.actions import start
 from _cmha.checks import host_state
 from _cmha.master.client import HostError
 from _cmha.reports import patch_runs
@@ -371,6 +372,34 @@ def test_a_fencing_is_news_until_the_host_was_back(
     pair.running, pair.answers["cmha_host.health"] = running, health
     pair.answers["cmha_causes.causes"] = {"logs": {}, "service": "stopped", "cib_written": written}
     assert bool(rejoin("h2")["fenced"]) == is_news
+
+
+def with_keys(pair, **keys):
+    pair.answers["cmha_host.pending"] = lambda host, **_: {"corosync": {}, "key": keys[host]}
+
+
+@pytest.mark.parametrize(
+    ("key", "senders"),
+    [(own_key("a"), []), (own_key("b"), ["h1"]), (own_key(None), ["h1"]), (None, ["h1"])],
+)
+def test_a_host_gets_the_key_of_its_peer(rejoin, out, monkeypatch, key, senders):
+    with_keys(out, h1=own_key("a", is_in_use=True), h2=key)
+    sealed_by = []
+    monkeypatch.setattr(key_sharing, "seal", lambda *said: sealed_by.append(said[-1]) or {})
+    assert (rejoin()["error"], sealed_by) == (None, [])
+    assert (rejoin(confirm=True)["error"], sealed_by) == (None, senders)
+
+
+def test_a_pair_that_awaits_its_key_rejoins_without_one(rejoin, out):
+    with_keys(out, h1=AWAITED, h2=AWAITED)
+    assert rejoin(confirm=True)["error"] is None
+
+
+@pytest.mark.parametrize("key", [own_key("a"), own_key(None)])
+def test_no_host_that_would_use_a_key_is_started_beside_one_without(rejoin, out, actions, key):
+    with_keys(out, h1=AWAITED, h2=key)
+    assert "run the orchestration" in rejoin(confirm=True)["error"]
+    assert actions == []
 
 
 def test_rejoin_takes_no_pair_over_by_accident(rejoin, pair, actions):

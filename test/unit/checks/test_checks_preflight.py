@@ -486,6 +486,20 @@ def test_traffic_is_authenticated_on_both_hosts_or_open(judge_all, facts, authen
 
 
 @pytest.mark.parametrize(
+    ("key", "advice"),
+    [
+        (None, "remove secauth"),
+        ({"fingerprint": None, "is_in_use": False, "is_awaited": True}, "which creates a key"),
+    ],
+)
+def test_open_traffic_is_pillars_choice_or_awaits_the_orchestration(judge_all, facts, key, advice):
+    for each in facts.values():
+        each.update(authenticated=False, key=key)
+    (line,) = (each for each in judge_all(facts)[1] if each.startswith(OPEN))
+    assert advice in line
+
+
+@pytest.mark.parametrize(
     ("policy", "said"),
     [
         ("stop", "if a host is cut off and can't stop its service"),
@@ -544,9 +558,10 @@ def test_a_password_that_a_template_puts_into_the_cib_is_told(judge, facts, agen
 @pytest.mark.parametrize(("keys", "same"), [("aa", True), ("ab", False), (("a", None), True)])
 def test_hosts_with_different_keys_would_not_hear_each_other(judge, facts, keys, same):
     for each, key in zip(facts.values(), keys):
-        each["own_key"] = key
-    errors, _ = judge(facts)
-    assert [each.partition(",")[0] for each in errors] == (
+        each["key"] = {"fingerprint": key, "is_in_use": False, "is_awaited": False}
+    errors, warnings = judge(facts)
+    assert errors == []
+    assert [each.partition(",")[0] for each in warnings] == (
         [] if same else ["cms1 and cms2 have different Corosync keys"]
     )
 
@@ -867,7 +882,7 @@ def test_a_pause_is_told(judge, facts):
     ("lacks", "without", "advice"),
     [
         (["udpu"], "udpu", "set corosync:totem:transport: knet"),
-        (["udpu", "unencrypted traffic"], "udpu and unencrypted traffic", "set corosync:authkey"),
+        (["udpu", "unencrypted traffic"], "udpu and unencrypted traffic", "remove secauth"),
     ],
 )
 def test_a_corosync_that_is_built_without_what_pillar_needs(judge, facts, lacks, without, advice):

@@ -67,8 +67,6 @@ def test_what_changes_nothing_that_counts(changes, conf):
     ("conf", "change", "said"),
     [
         (totem("token: 30000"), "totem:token 30000 -> none", {"totem": {"token": 3000}}),
-        (GUIDE.replace("transport: udpu", ""), "totem:transport knet -> udpu",
-         {"totem": {"transport": "udpu"}}),
         (quorum("two_node: 1\nwait_for_all: 0"), "quorum:wait_for_all 0 -> none",
          {"quorum": {"wait_for_all": 0}}),
         (quorum(""), "quorum:two_node 0 -> 1", {"quorum": {"two_node": 1}}),
@@ -84,11 +82,18 @@ def test_a_setting_waits_for_pillar(changes, conf, change, said):
     assert changes(conf, corosync=said) == []
 
 
+def test_the_transport_waits_for_pillar(changes):
+    conf, off = GUIDE.replace("transport: udpu", ""), {"secauth": "off"}
+    assert changes(conf, corosync={"totem": off}) == ["corosync:totem:transport knet -> udpu"]
+    assert changes(conf, corosync={"totem": {**off, "transport": "udpu"}}) == []
+
+
 @pytest.mark.parametrize(
     ("said", "refused"),
     [
-        ({}, ["crypto_cipher", "crypto_hash", "transport"]),
-        ({"totem": {"transport": "knet"}}, ["crypto_cipher", "crypto_hash"]),
+        ({}, []),
+        ({"totem": {"transport": "knet"}}, []),
+        ({"totem": {"crypto_hash": "sha256"}}, ["crypto_cipher"]),
         ({"totem": {"transport": "knet", "secauth": "on"}}, []),
         ({"totem": {"transport": "knet", "secauth": "off"}}, []),
         ({"totem": {"transport": "udpu"}}, []),
@@ -101,7 +106,9 @@ def test_encryption_stays_until_pillar_says_which_is_meant(changes, said, refuse
 
 def test_corosync_2_encrypts_where_its_file_is_silent(changes):
     conf = GUIDE.replace("secauth: off\n", "")
-    assert changes(conf, None, "2.4.5") == ["corosync:totem:secauth on -> off"]
+    no_hash = {"totem": {"crypto_hash": "none"}}
+    assert "corosync:totem:secauth on -> off" in changes(conf, None, "2.4.5", corosync=no_hash)
+    assert changes(conf, None, "2.4.5") == []
     assert changes(conf) == []
 
 
@@ -184,15 +191,15 @@ def test_no_second_resource_is_added_for_the_service(changes, name, agent, is_re
 
 def test_a_cipher_that_is_none_stays_so(changes):
     assert [line.split()[0] for line in changes(KNET.replace("aes256", "none"))] == [
-        "corosync:totem:crypto_hash",
-        "corosync:totem:transport",
+        "corosync:totem:crypto_cipher",
+        "corosync:totem:secauth",
     ]
 
 
 def test_a_highstate_is_told_unless_pillar_ignores_it(on_cms1):
-    module, cmha, _ = on_cms1(KNET)
+    module, cmha, _ = on_cms1(totem("token: 30000"))
     assert "would change settings that aren't in pillar: corosync:totem:" in module.refusal(cmha)
-    module, cmha, _ = on_cms1(KNET, preflight={"ignore": ["takeover"]})
+    module, cmha, _ = on_cms1(totem("token: 30000"), preflight={"ignore": ["takeover"]})
     assert module.refusal(cmha) is None
 
 
@@ -320,10 +327,9 @@ def refusal(on_cms1):
 @pytest.mark.parametrize(
     ("before", "after", "words"),
     [
-        (KEYED, {}, "secauth: 'off'"),
-        (KEYED, section("totem", transport="knet"), "crypto_hash sha256 -> none"),
+        ({}, section("totem", transport="udpu"), "secauth: 'off'"),
+        (KEYED, section("totem", transport="udp"), "crypto_hash sha256 -> none"),
         (KEYED, section("totem", crypto_hash="sha256"), "crypto_cipher aes256 -> none;"),
-        (section("totem", secauth="on"), {}, "turn encryption off"),
         (DEVICE, {}, "two_node: 1"),
         (DEVICE, section("quorum", two_node=0), "host 192.0.2.9 -> none"),
         (TIE_BREAKER, {}, "auto_tie_breaker 1 -> none"),
@@ -338,15 +344,16 @@ def test_a_managed_pair_loses_nothing_by_accident(refusal, before, after, words)
     assert refusal(before, after, never_ran) is None
 
 
-@pytest.mark.parametrize("version", ["1.4.7", "2.4.5"])
-def test_nor_does_one_with_an_older_corosync(refusal, version):
-    assert "turn encryption off" in refusal(section("totem", secauth="on"), {}, None, version)
+@pytest.mark.parametrize("version", ["1.4.7", "2.4.5", "3.1.7"])
+def test_a_pair_that_loses_its_settings_for_encryption_keeps_encrypting(refusal, version):
+    assert refusal(section("totem", secauth="on"), {}, None, version) is None
 
 
 @pytest.mark.parametrize(
     ("before", "after"),
     [
         ({}, overlaid(KEYED, DEVICE)),
+        (KEYED, {}),
         (KEYED, section("totem", secauth="off")),
         (KEYED, section("totem", secauth="on")),
         (KEYED, overlaid(KEYED, section("totem", transport="udpu"))),
@@ -365,6 +372,6 @@ def test_a_managed_pair_gets_what_pillar_means(refusal, before, after):
 
 def test_neither_preflight_nor_rejoin_ignores_a_loss(errors, host, there):
     there.conf, there.says["crm.query"] = f"{nodelist.CMHAS_HEAD}\n{KNET}", cib()
-    there.pillar["preflight"] = {"ignore": ["takeover"]}
+    there.pillar.update(preflight={"ignore": ["takeover"]}, **section("totem", transport="udpu"))
     lost = host.pending(planned=True)["takeover"]
     assert "encryption-not-in-pillar" in errors(there.pillar, takeover=lost)

@@ -6,6 +6,8 @@ import re
 import pytest
 from pillars import SITE, with_
 
+GUIDES = with_("corosync:totem:secauth", "off")
+
 GUIDE_1 = """
 compatibility: whitetank
 totem {
@@ -93,13 +95,13 @@ def conf(pure, cmha_site, site_model):
 @pytest.mark.parametrize("host", ["mgmt1", "mgmt2"])
 def test_1_has_each_hosts_own_bindnetaddr(conf, host):
     here = {"mgmt1": "192.0.2.21", "mgmt2": "192.0.2.22"}[host]
-    assert conf(1, host) == GUIDE_1.replace("HERE", here).strip()
+    assert conf(1, host, GUIDES) == GUIDE_1.replace("HERE", here).strip()
 
 
 @pytest.mark.parametrize("major", [2, 3])
 @pytest.mark.parametrize("host", ["mgmt1", "mgmt2"])
 def test_2_lists_the_pairs_own_hosts_and_is_the_same_on_both(conf, host, major):
-    assert conf(major, host) == GUIDE_2.strip()
+    assert conf(major, host, GUIDES) == GUIDE_2.strip()
 
 
 # --- beyond the guide ----------------------------------------------------------------------------

@@ -78,7 +78,7 @@ def test_every_link_is_tried(host, there):
     found = host.fitness()
     assert found["ports"] == {"5405": "192.0.2.12", "5406 (link 1)": "198.51.100.12"}
     assert host.ports() == {"ports": found["ports"]}
-    assert found["authenticated"] is False
+    assert found["authenticated"] is True
 
 
 def test_a_link_of_sctp_can_not_be_tried(host, there):
@@ -92,12 +92,12 @@ def test_a_link_of_sctp_can_not_be_tried(host, there):
 def test_a_key_makes_it_authenticated(host, there):
     there.pillar["corosync"] = {"authkey": base64.b64encode(bytes(256)).decode()}
     found = host.fitness()
-    assert (found["authenticated"], found["own_key"]) == (True, None)
+    assert (found["authenticated"], found["key"]) == (True, None)
 
 
 def test_where_pillar_has_no_key_that_of_the_host_is_compared(host, there):
     there.pillar["corosync"] = {"totem": {"transport": "knet", "crypto_hash": "sha256"}}
-    assert host.fitness()["own_key"] == "of /etc/corosync/authkey"
+    assert host.fitness()["key"]["fingerprint"] == "of /etc/corosync/authkey"
 
 
 def test_a_conf_that_names_the_second_link_is_the_pairs(host, there):
@@ -181,12 +181,12 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "test_mode": None,
         "rivals": [],
         "upgraders": [],
-        "authenticated": False,
-        "own_key": None,
+        "authenticated": True,
+        "key": {"fingerprint": "of /etc/corosync/authkey", "is_in_use": False, "is_awaited": False},
         "corosync_lacks": [],
         "pacemaker_runs": False,
     }
-    assert ("corosync_ports.reaches", "192.0.2.11", "192.0.2.12", [5404, 5405]) in there.asked
+    assert ("corosync_ports.reaches", "192.0.2.11", "192.0.2.12", [5405]) in there.asked
     other = {**copy.deepcopy(found), "nodename": "cms2", "addresses": ["192.0.2.12"]}
     judged = pure("checks.preflight").judge(
         site_model(PILLAR)["pairs"][0], {"cms1": found, "cms2": other}, found["pillar"], 1000, 1001
@@ -565,6 +565,7 @@ def test_pending(host, there, planned, runs):
         "invalid": None,
         "paused": None,
         "takeover": {},
+        "key": {"fingerprint": "of /etc/corosync/authkey", "is_in_use": False, "is_awaited": False},
     }
     asked = [each[1:] for each in there.asked if each[0] == "cmha_corosync.pending"]
     assert asked == ([(there.declared(), None) if planned else ()] if ours else [])

@@ -2,6 +2,7 @@
 
 import hashlib
 import os
+import time
 from pathlib import Path
 
 import pytest
@@ -266,6 +267,7 @@ def test_what_is_noted_of_a_start(running, memory, refused):
 def test_what_a_start_did_not_bring_is_noted_in_its_memory(running, memory, left, noted):
     module = running(memory)
     run, writes = module.__salt__["cmd.run_all"], []
+    module.__salt__["corosync_authkey.note_start"] = lambda path: None
     module.__salt__["cmha_bounded.run"] = lambda command: (
         writes.append(command) or {"retcode": 0, "stdout": "", "stderr": ""}
         if "-s" in command
@@ -305,9 +307,10 @@ def keyed(running, load_file, tmp_path):
         pillar={"cmha": {"key": None}},
     )
     module.__salt__["corosync_authkey.is_held"] = keys.is_held
+    module.__salt__["corosync_authkey.note_start"] = keys.note_start
     notes = load_file("host/system/started_with.py")
     notes._PLACE, notes._PROC = str(tmp_path / "run"), str(tmp_path / "proc")
-    for name in ("note", "digest"):
+    for name in ("note", "digest", "is_changed_since_start"):
         keys.__salt__[f"started_with.{name}"] = getattr(notes, name)
     keys._OWNER = f"{os.getuid()}:{os.getgid()}"
     module.key_file = str(tmp_path / "key")
@@ -337,6 +340,27 @@ def test_a_key_is_placed_for_root_alone(keyed, tmp_path):
         "proc",
         "run",
     ]
+
+
+@pytest.mark.parametrize(
+    ("age", "is_pending"), [(7200, False), (60, True), (None, True), (-7200, False)]
+)
+def test_a_key_that_was_replaced_by_hand_since_the_start_is_pending(keyed, age, is_pending):
+    keyed.processes.set_boot_time(time.time() - 3600)
+    if age:
+        Path(keyed.key_file).write_bytes(A)
+        os.utime(keyed.key_file, (time.time() - age,) * 2)
+    assert (keyed.pending() == ANOTHER) == is_pending
+
+
+def test_after_a_start_by_cmha_the_content_of_the_key_counts_and_not_its_time(keyed):
+    keyed.processes.set_boot_time(time.time() - 3600)
+    Path(keyed.key_file).write_bytes(A)
+    assert keyed.note_refused() == {}
+    assert keyed.keys.is_held(keyed.key_file, keyed.keys.fingerprint(keyed.key_file))
+    Path(keyed.key_file).write_bytes(B)
+    os.utime(keyed.key_file, (0, 0))
+    assert keyed.pending() == ANOTHER
 
 
 def test_no_one_else_can_read_a_key_at_any_time(keyed, tmp_path, monkeypatch):

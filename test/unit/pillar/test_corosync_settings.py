@@ -56,8 +56,46 @@ NO_KEY = {"secauth": "off", "transport": "udpu"}
 
 
 @pytest.mark.parametrize("major", [1, 2, 3])
-def test_without_a_key_it_is_the_guides(fitted, major):
+def test_a_silent_pillar_means_the_same_as_one_with_a_key(fitted, major):
     pair = fitted(major)
+    assert pair["corosync"] == fitted(major, {"authkey": SHORT_KEY})["corosync"]
+    assert (pair["authenticated"], pair["key_size"]) == (True, None)
+
+
+@pytest.mark.parametrize(
+    ("major", "totem", "transport", "authenticated"),
+    [
+        (3, {"transport": "udpu"}, "udpu", False),
+        (3, {"transport": "udp"}, "udp", False),
+        (2, {"transport": "udpu"}, "udpu", True),
+        (3, {"transport": "knet"}, "knet", True),
+        (3, {"netmtu": 1400}, "knet", True),
+        (3, {"crypto_cipher": "none"}, "knet", True),
+        (3, {"crypto_cipher": "none", "crypto_hash": "none"}, "udpu", False),
+        (2, {"crypto_hash": "none"}, "udpu", False),
+    ],
+)
+def test_the_default_key_yields_to_what_pillar_says(fitted, major, totem, transport, authenticated):
+    pair = fitted(major, {"totem": totem})
+    assert (pair["corosync"]["totem"]["transport"], pair["authenticated"]) == (
+        transport,
+        authenticated,
+    )
+
+
+def test_a_pillar_with_its_own_cipher_and_hash_gets_no_further_setting(fitted):
+    """That would restart the cluster of a pair that was adopted with its key."""
+    totem = {"transport": "knet", "crypto_cipher": "aes256", "crypto_hash": "sha256"}
+    assert fitted(3, {"totem": totem})["corosync"]["totem"] == {
+        "version": 2,
+        "secauth": "off",
+        **totem,
+    }
+
+
+@pytest.mark.parametrize("major", [1, 2, 3])
+def test_with_secauth_off_it_is_the_guides(fitted, major):
+    pair = fitted(major, {"totem": {"secauth": "off"}})
     assert pair["corosync"]["totem"] == {"version": 2, **NO_KEY}
     assert (pair["authenticated"], pair["key_size"]) == (False, None)
     assert pair["key_file"] == "/etc/corosync/authkey"
@@ -317,7 +355,7 @@ def test_one_ring_broadcasts_and_another_has_an_address(site_model, pure, major,
 def test_a_port_below_which_there_is_none(site_model, pure):
     pair = site_model(with_("corosync:interface", {0: {"mcastport": 1}}))["pairs"][0]
     with pytest.raises(ValueError, match="interface:0:mcastport: must be at least 2"):
-        pure("pillar.corosync_settings").for_version(pair, 3)
+        pure("pillar.corosync_settings").for_version(pair, 2)
 
 
 def test_bindnetaddr_is_the_nodes_own(site_model, pure):
@@ -359,9 +397,9 @@ def test_bindnetaddr_is_the_nodes_own(site_model, pure):
          "authkey: is a key of 256 bytes, but Corosync 2.x requires 128 bytes; make a new key with "
         "salt-run cmha.keygen major=2"),
         (3, {"interface": {0: {"ttl": 2}}},
-         "interface:0:ttl: requires transport udp, but the transport is udpu"),
+         "interface:0:ttl: requires transport udp, but the transport is knet"),
         (3, {"interface": {0: {"mcastaddr": "239.1.1.1"}}}, "interface:0:mcastaddr: requires transport udp"),
-        (3, {"interface": {0: {"knet_pong_count": 3}}},
+        (3, {"totem": NO_KEY, "interface": {0: {"knet_pong_count": 3}}},
          "interface:0:knet_pong_count: requires transport knet"),
         (3, {"interface": {0: {"bindnetaddr": "192.0.2.0"}}},
          "interface:0:bindnetaddr: isn't needed, because Corosync 3.x binds"),
@@ -433,4 +471,4 @@ def test_what_the_defaults_say_is_no_mistake_of_pillar(fitted):
 
 
 def test_the_ttl_that_crmsh_writes_goes_with_any_transport(fitted):
-    assert fitted(3, {"interface": {0: {"ttl": 1}}})["corosync"]["totem"]["transport"] == "udpu"
+    assert fitted(3, {"interface": {0: {"ttl": 1}}})["corosync"]["totem"]["transport"] == "knet"

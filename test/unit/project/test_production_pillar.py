@@ -94,4 +94,4 @@ def test_preflight_has_no_error_and_no_warning(
 def test_preflight_warns_of_the_readmes_pillar_on_the_same_hosts(site_model: Any) -> None:
     pair = site_model(recipes.readme()["cmha"])["pairs"][0]
     _, warnings = preflight.judge(pair, _ready_hosts(pair, "iptables"), "0f", 0.0, 0.0)
-    assert {each.code for each in warnings} == {"no-authentication", "no-fencing"}
+    assert {each.code for each in warnings} == {"no-fencing"}

@@ -3,6 +3,8 @@ What a highstate may do on this host, and what it leaves to the orchestration: a
 on any host, on both at once or on one alone.
 """
 
+import os
+
 from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import configuration as cib_configuration
@@ -83,8 +85,16 @@ def corosync_files(cmha):
 
 
 def _corosync_files(cmha):
-    waits = for_orchestration(cmha) or cmha_takeover.refusal(cmha)
+    waits = for_orchestration(cmha) or cmha_takeover.refusal(cmha) or _is_new_without_key(cmha)
     return "cmha.waiting" if waits else "cmha.corosync"
+
+
+def _is_new_without_key(cmha):
+    """Corosync's check refuses a file whose key is missing, and only the master can bring that."""
+    if not cmha["authenticated"] or cmha["key_size"] or cmha["gets_key"]:
+        return False
+    is_new = cmha_conf.whose(cmha["nodes"]) in ("none", "packaged")
+    return is_new and formula_map.has_minion() and not os.path.exists(cmha["key_file"])
 
 
 def for_orchestration(cmha, text=None, key=None):

@@ -48,9 +48,9 @@ from _cmha.host.corosync import (
     cmha_corosync,
     cmha_packet_filter,
     cmha_qdevice,
-    corosync_authkey,
     corosync_mtu,
     corosync_ports,
+    shared_key,
 )
 from _cmha.host.dunders import __grains__, __opts__, __pillar__, __salt__
 from _cmha.host.fencing import cmha_fencing
@@ -155,8 +155,8 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "firewall": cmha["firewall"]["backend"],
         "rules_not_loaded": _why_rules_are_not_loaded(cmha),
         "authenticated": cmha["authenticated"],
-        "own_key": _own_key(cmha),
-        "corosync_lacks": cmha_corosync.missing_features(cmha["corosync"]["totem"]),
+        "key": shared_key.describe(cmha),
+        "corosync_lacks": _missing_features(cmha),
         "device_silent": _of_device(cmha, cmha_qdevice.reaches),
         "device_is_new": bool(_of_device(cmha, cmha_qdevice.is_new)),
         "own_failover": is_server and scm_settings.own_failover(cmha["service"]),
@@ -437,13 +437,14 @@ def _compared(seen, cmha):
     }
 
 
-def pending(planned=False, saltenv=None, pillarenv=None):
-    """What only a reload or a restart applies to the running cluster of this host."""
+def pending(planned=False, saltenv=None, pillarenv=None, key=None):
+    """What only a reload or a restart applies to the running cluster of this host; with ``key``, once it has
+    the key with that fingerprint."""
     pillar = _pillar(saltenv, pillarenv)
-    cmha = _mapping(_of_this_host(pillar), saltenv)
+    cmha = _mapping(_of_this_host(pillar), saltenv, gets_key=bool(key))
     # the one-node cluster that Debian's packages start is taken away, and not changed
     running = cmha_corosync.cluster(cmha["nodes"])["runs"] == "this pair"
-    declared = cmha_conf.declared(cmha, pillar) if planned else ()
+    declared = cmha_conf.declared(cmha, pillar, key) if planned else ()
     found = {"changes": {}, "way": None}
     if running:
         found = cmha_corosync.pending(*declared)
@@ -474,7 +475,14 @@ def pending(planned=False, saltenv=None, pillarenv=None):
         "unwritten": unwritten,
         "invalid": invalid,
         "takeover": takeover.unless_ignored(cmha, accidents),
+        "key": shared_key.describe(cmha),
     }
+
+
+def seal_key(label, public_keys, saltenv=None, pillarenv=None):
+    """This host's key for Corosync, or a new one, encrypted for the hosts of its pair."""
+    cmha = _mapping(_of_this_host(_pillar(saltenv, pillarenv)), saltenv)
+    return shared_key.seal(cmha["key_file"], label, public_keys)
 
 
 def plan(saltenv=None, pillarenv=None):
@@ -527,12 +535,12 @@ def _of_this_host(pillar):
     return cmha_site.of_host(pillar, __grains__["id"])
 
 
-def _mapping(pillar, saltenv, digest_=None):
+def _mapping(pillar, saltenv, digest_=None, gets_key=False):
     saltenv = saltenv or __opts__.get("saltenv") or "base"
     tables = formula_map.tables(saltenv, digest_)
     cmha = cmha_bounded.once(
-        ("mapping", saltenv, repr(pillar)),
-        lambda: formula_map.mapping(*tables, pillar=pillar),
+        ("mapping", saltenv, repr(pillar), gets_key),
+        lambda: formula_map.mapping(*tables, pillar=pillar, gets_key=gets_key),
     )
     if "error" in cmha:
         raise _WrongPillar(cmha["error"], cmha.get("mistakes", []))
@@ -569,10 +577,9 @@ def _agents_to_adopt(cmha):
     return [f"{standard}:{service}" for standard, works in has.items() if works]
 
 
-def _own_key(cmha):
-    if not cmha["authenticated"] or cmha["key_size"]:
-        return None
-    return corosync_authkey.fingerprint(cmha["key_file"])
+def _missing_features(cmha):
+    """The orchestration takes a pair that awaits its key to knet with encryption, which every build has."""
+    return [] if cmha["awaits_key"] else cmha_corosync.missing_features(cmha["corosync"]["totem"])
 
 
 def _database():

@@ -27,7 +27,7 @@ from _cmha.fencing import packages as cmha_fence_packages
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.fencing import stop_timeout
 from _cmha.host.configuration import guard_map, hold_map
-from _cmha.host.corosync import cmha_corosync, cmha_packet_filter
+from _cmha.host.corosync import cmha_conf, cmha_corosync, cmha_packet_filter, shared_key
 from _cmha.host.dunders import __grains__, __opts__, __pillar__, __salt__
 from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded, cmha_daemons, cmha_services
@@ -52,6 +52,11 @@ _FIRST_COROSYNC_WITH_VOTES = "2.0"
 def by_ssh():
     """Whether salt-ssh runs Salt on this host, and no minion or ``salt-call``."""
     return os.path.basename(__opts__.get("root_dir") or "") == _OF_SALT_SSH
+
+
+def has_minion():
+    """Whether a master's jobs run this, and so can bring this host a key."""
+    return __opts__.get("file_client") != "local" and not by_ssh()
 
 
 def tables(saltenv=None, digest=None):
@@ -91,12 +96,10 @@ def _read(path):
         return salt.utils.yaml.safe_load(file)
 
 
-def mapping(defaults, platforms, pillar=None):
-    """Make one mapping of defaults, platform and pillar: what the state files print."""
-    return _mapping(defaults, platforms, pillar)
-
-
-def _mapping(defaults, platforms, pillar):
+def mapping(defaults, platforms, pillar=None, gets_key=False):
+    """Make one mapping of defaults, platform and pillar: what the state files print. With ``gets_key``, as
+    it is once this host has a key for Corosync."""
+    gets_key = gets_key or bool(shared_key.get_handed())
     try:
         _need_own_crm()
         site, pair, node = _here(defaults, _own_pillar() if pillar is None else pillar)
@@ -108,7 +111,7 @@ def _mapping(defaults, platforms, pillar):
             "corosync", pair["versions"].get("corosync")
         )
         major = cmha_corosync.major(platform["corosync_major"], version)
-        pair = corosync_settings.for_version(pair, major, version)
+        pair = _for_corosync(pair, major, version, gets_key)
         rules = cmha_firewall.rules(pair)
         firewall = _firewall(pair["firewall"], platform) if rules else pair["firewall"]
         backend = firewall["backend"] if rules else None
@@ -156,6 +159,21 @@ def _mapping(defaults, platforms, pillar):
         "log_rule": log_rotation.RULE,
     }
     return hold_map.with_files(guard_map.with_files(cmha))
+
+
+def _for_corosync(pair, major, version, gets_key):
+    """A pair that exists without a key keeps the guide's settings until the orchestration brings one, so that
+    highstate, ``cmha.rejoin`` and ``cmha.patch`` work meanwhile. ``awaits_key`` says so."""
+    wanted = corosync_settings.for_version(pair, major, version)
+    needs_own_key = wanted["authenticated"] and not wanted["key_size"]
+    has_key = gets_key or (has_minion() and os.path.exists(wanted["key_file"]))
+    if needs_own_key and not has_key and cmha_conf.is_unauthenticated(pair["nodes"], major):
+        wanted = corosync_settings.for_version(pair, major, version, key_by_default=False)
+    return {
+        **wanted,
+        "gets_key": needs_own_key and gets_key,
+        "awaits_key": needs_own_key and not wanted["authenticated"],
+    }
 
 
 def _crmsh(platform, wanted):

@@ -10,6 +10,7 @@ from _cmha.checks import host_findings
 from _cmha.corosync import conf as corosync_conf
 from _cmha.corosync import nodelist
 from _cmha.corosync import render as corosync_text
+from _cmha.corosync import totem as corosync_totem
 from _cmha.host.corosync import cmha_corosync, corosync_authkey
 from _cmha.host.dunders import __grains__
 from _cmha.host.system import cmha_bounded, cmha_daemons
@@ -47,7 +48,13 @@ def in_use():
         return cmha_corosync.running()
 
 
-def declared(cmha, pillar):
+def is_unauthenticated(nodes, major):
+    """Whether this host has a corosync.conf of its pair that uses no key."""
+    keys = corosync_conf.keys(cmha_corosync.conf())
+    return not corosync_totem.authenticates(keys, major) and whose(nodes) in ("cmha", "this pair")
+
+
+def declared(cmha, pillar, own_key=None):
     """
     What ``corosync.pending`` is to compare with.
 
@@ -55,11 +62,13 @@ def declared(cmha, pillar):
         What the map gives this host, see ``cmha.mapping``.
     pillar
         The value of the pillar key ``cmha``, which has the key.
+    own_key
+        The fingerprint of a key that this host is about to get, where pillar has none.
 
     Returns the text of corosync.conf, and the digest of the key, or ``None``.
     """
     key = cmha_site.authkey(pillar, __grains__["id"])
-    return text(cmha), hashlib.sha256(key).hexdigest() if key else None
+    return text(cmha), hashlib.sha256(key).hexdigest() if key else own_key
 
 
 def refused(cmha, pillar):
@@ -75,6 +84,8 @@ def refused(cmha, pillar):
     if not cmha["conf_check"]:
         return None
     key = cmha_site.authkey(pillar, __grains__["id"])
+    if not key and cmha["authenticated"] and not os.path.exists(cmha["key_file"]):
+        key = os.urandom(corosync_totem.KEY_SIZE_UNTIL_2)  # in place of the one that is yet to come
     try:
         # in memory: there may be a key in it
         with tempfile.TemporaryDirectory(prefix="cmha-", dir=_IN_MEMORY) as directory:

@@ -158,7 +158,8 @@ def pending(text=None, key=None, at_rest=False):
     changes = corosync_conf.difference(held, wanted)
     if running is not None:
         changes = _in_effect(changes, held, wanted)
-    if all(map(_authenticator(), (held, wanted))):
+    here = major(3)
+    if all(corosync_totem.authenticates(each, here) for each in (held, wanted)):
         path = corosync_totem.key_file(wanted.get("totem.keyfile"))
         if not corosync_authkey.is_held(path, key):
             changes["totem.authkey"] = {"old": _SECRET, "new": _SECRET}
@@ -203,22 +204,12 @@ def note_refused():
 
     Source: ``corosync-cmapctl(8)``. Corosync 1.x notes nothing.
     """
+    corosync_authkey.note_start(corosync_conf.keys(conf()).get("totem.keyfile"))
     changes = pending()["changes"]
     values = {key: change["new"] for key, change in changes.items() if change["new"] != _SECRET}
     if values != refused() and salt.utils.path.which(_MAP_WRITER):
         cmha_bounded.run([_MAP_WRITER, "-s", _REFUSED, "str", json.dumps(values)])
     return changes
-
-
-def _authenticator():
-    """Tells of keys in memory whether Corosync authenticates by them."""
-    here = major(3)
-
-    def authenticates(keys):
-        totem = {key[len("totem.") :]: keys[key] for key in keys if key.startswith("totem.")}
-        return corosync_totem.is_authenticated(totem, here)
-
-    return authenticates
 
 
 def conf():

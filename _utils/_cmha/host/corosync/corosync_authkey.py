@@ -20,6 +20,8 @@ _OWNER, _MODE = "0:0", 0o400
 _READS = ("authkey", "corosync")
 
 _SECRET = "(secret)"
+# In place of the digest of a key whose file somebody has replaced or removed
+_UNKNOWN = "unknown"
 
 
 def compared(path=None):
@@ -34,20 +36,27 @@ def compared(path=None):
     without a key in pillar. Raises CommandExecutionError when pillar has something else than a key.
     """
     path = corosync_totem.key_file(path)
-    key, there = _pillar_key(), os.path.exists(path)
-    found = {"in_pillar": key is not None, "there": there, "changes": {}}
-    if key is None:
-        return found
-    if private_file.digest(path) != hashlib.sha256(key).hexdigest():
-        found["changes"]["key"] = {"old": _SECRET if there else None, "new": _SECRET}
+    key = _pillar_key()
+    changes = {} if key is None else _compare(path, key)
+    return {"in_pillar": key is not None, "there": os.path.exists(path), "changes": changes}
+
+
+def describe_new_key(had_one):
+    """The changes of a state that places a key."""
+    return {"key": {"old": _SECRET if had_one else None, "new": _SECRET}}
+
+
+def _compare(path, key):
+    there = private_file.digest(path)
+    changes = {} if there == hashlib.sha256(key).hexdigest() else describe_new_key(there)
     if there:
         seen = os.stat(path)
         mode, owner = f"{stat.S_IMODE(seen.st_mode):04o}", f"{seen.st_uid}:{seen.st_gid}"
         if mode != f"{_MODE:04o}":
-            found["changes"]["mode"] = {"old": mode, "new": f"{_MODE:04o}"}
+            changes["mode"] = {"old": mode, "new": f"{_MODE:04o}"}
         if owner != _OWNER:
-            found["changes"]["owner"] = {"old": owner, "new": _OWNER}
-    return found
+            changes["owner"] = {"old": owner, "new": _OWNER}
+    return changes
 
 
 def fingerprint(path=None):
@@ -62,24 +71,31 @@ def fingerprint(path=None):
     return digest and digest[:16]
 
 
-def place(path=None):
+def place(path=None, key=None):
     """
-    Place the key that pillar has for this host: at once as a whole, readable by root alone. A running
-    Corosync goes on with the key that it has.
+    Place a key: at once as a whole, readable by root alone. A running Corosync goes on with the key that it
+    has.
 
     path
         The key file; the default is ``/etc/corosync/authkey``.
+    key
+        Bytes; the default is the key that pillar has for this host.
 
     Returns what has changed, as ``compared`` does.
     """
     path = corosync_totem.key_file(path)
-    changes = compared(path)["changes"]
+    key = key or _pillar_key()
+    changes = {} if key is None else _compare(path, key)
     if changes:
-        if "key" in changes:
-            # first: should this end between the two, the running key isn't taken for the new one
-            started_with.note(*_READS, private_file.digest(path))
-        private_file.put(path, _pillar_key(), _MODE)
+        # first: should this end between the two, the running key isn't taken for the new one
+        started_with.note(*_READS, _digest_at_start(path))
+        private_file.put(path, key, _MODE)
     return changes
+
+
+def note_start(path=None):
+    """Right after Corosync's start: note its key, so that a later change by hand is known for certain."""
+    started_with.note(*_READS, private_file.digest(corosync_totem.key_file(path)))
 
 
 def is_held(path=None, key=None):
@@ -89,10 +105,17 @@ def is_held(path=None, key=None):
     path
         The key file; the default is ``/etc/corosync/authkey``.
     key
-        SHA-256 of another key, in hexadecimal, to ask for that.
+        SHA-256 of another key, in hexadecimal, or its ``fingerprint``, to ask for that.
     """
-    there = private_file.digest(corosync_totem.key_file(path))
-    return started_with.digest(*_READS, there) == (key or there)
+    path = corosync_totem.key_file(path)
+    held = started_with.digest(*_READS, _digest_at_start(path))
+    return (held or "").startswith(key) if key else held == private_file.digest(path)
+
+
+def _digest_at_start(path):
+    """As far as the file tells; a note knows better."""
+    is_changed = started_with.is_changed_since_start(path, "corosync")
+    return _UNKNOWN if is_changed else private_file.digest(path)
 
 
 def _pillar_key():

@@ -2,15 +2,17 @@
 What a daemon that runs here has of a file that it reads when it starts, and of which it tells nobody: the
 key of Corosync, the settings of SBD.
 
-The file's time against the start of the process would say, if no clock were ever set; so would a note at
-each start, if nobody else started the daemon. What is left: the file changes only here, so who runs at that
-time has what was there before, until it ends. It is known by its process id and its start since boot.
+Where cmha changes the file, it notes that the running daemon has what was there before. The daemon is known
+by its process id and its start since boot. A change by hand shows only in the file's time, which is less
+certain, since a clock may be set.
 """
 
 import contextlib
 import json
 import logging
 import os
+import re
+import time
 
 import salt.utils.files
 
@@ -22,6 +24,8 @@ _PROC = "/proc"
 _MODE = 0o400
 # Of a note's form; ca57d25 and 067bcce wrote the same keys without it
 _VERSION = 1
+# Seconds by which the time of the boot may be rounded
+_ROUNDING = 2
 
 log = logging.getLogger(__name__)
 
@@ -54,6 +58,17 @@ def digest(what, daemon, now):
     """
     noted = _noted(what)
     return noted["digest"] if noted["processes"] & _processes(daemon) else now
+
+
+def is_changed_since_start(path, daemon):
+    """Whether a file was written or removed while the daemon has been running here."""
+    starts = [int(process.split()[-1]) for process in _processes(daemon)]
+    if not starts or not os.path.exists(path):
+        return bool(starts)
+    booted = int(re.search(r"^btime (\d+)", _content("stat"), re.MULTILINE)[1])
+    started = booted + min(starts) / os.sysconf("SC_CLK_TCK")
+    # a time in the future is that of another host's clock
+    return started + _ROUNDING < os.path.getmtime(path) <= time.time()
 
 
 def _file(what):
