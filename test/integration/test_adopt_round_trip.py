@@ -46,7 +46,8 @@ def round_trip(load_file, pure, site_model, defaults):
         survey = by_hand.survey(load_file, "cms1", conf, xml)
         members, _ = adoption.find_members("cms1", survey)
         found = adoption.adopt(survey, members, defaults, {"site": "east"})
-        notes = [note for note in found.notes if "is left out" not in note]
+        of_key = ("is left out", "Corosync has no key")
+        notes = [note for note in found.notes if not any(each in note for each in of_key)]
         is_unfenced = 'name="stonith-enabled" value="false"' in xml
         assert [note.startswith("Fencing is off") for note in notes] == [True] * is_unfenced
         pillar = found.pillar["cmha"]
@@ -89,7 +90,7 @@ def test_the_guide(round_trip, cib_file):
         f"configure primitive {SERVER} lsb:{SERVER}",
     )
     pair, changes = round_trip(by_hand.GUIDE, cib_file.text())
-    assert pair["corosync"] == {"logging": {"to_logfile": "no"}}
+    assert pair["corosync"] == {"logging": {"to_logfile": "no"}, "totem": {"secauth": "off"}}
     assert changes == ADDED | operations(SERVER, "start", "stop", "monitor 30s")
 
 

@@ -102,7 +102,7 @@ _ANSWERS = {
         "firewall_open": True,
         "firewall": "iptables",
         "authenticated": False,
-        "own_key": None,
+        "key": None,
         "corosync_lacks": [],
         "device_silent": None,
         "device_is_new": True,
@@ -115,7 +115,6 @@ _ANSWERS = {
         "certified": True,
         "fenced": False,
         "fence_devices": [],
-        "open_passwords": [],
         "no_agent": [],
         "misunderstood": [],
         "in_our_maintenance": False,
@@ -218,6 +217,12 @@ _ANSWERS = {
         "invalid": "cms1: Corosync refuses what pillar has for corosync.conf: no such cipher",
         "paused": None,
         "takeover": {},
+        "key": None,
+    },
+    "cmha_host.seal_key": {
+        "sessions": {"cms1": "c2Vzc2lvbg=="},
+        "key": "a2V5",
+        "signature": "c2ln",
     },
     "cmha_takeover.survey": {
         "conf": {"totem.version": "2"},
@@ -355,3 +360,11 @@ def grains(minion):
 def sent(code, text, subject=None):
     """The finding that a host sends beside a line."""
     return {"code": code, "text": text, "advice": None, "subject": subject}
+
+
+def own_key(fingerprint, is_in_use=False):
+    """What a host says of its key for Corosync, where pillar has none."""
+    return {"fingerprint": fingerprint, "is_in_use": is_in_use, "is_awaited": False}
+
+
+AWAITED = {**own_key(None), "is_awaited": True}

@@ -160,7 +160,7 @@ cms1:
           chain: INPUT
           family: ipv4
           id: INPUT cms1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
+          match: {dports: '5405', proto: udp, source: 192.0.2.11}
     cmha no firewall INPUT cms2:
       cmha_packet_filter.absent:
         backend: iptables
@@ -172,7 +172,7 @@ cms1:
           chain: INPUT
           family: ipv4
           id: INPUT cms2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
+          match: {dports: '5405', proto: udp, source: 192.0.2.12}
     cmha no firewall OUTPUT cms1:
       cmha_packet_filter.absent:
         backend: iptables
@@ -184,7 +184,7 @@ cms1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms1
-          match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.11, dports: '5405', proto: udp}
     cmha no firewall OUTPUT cms2:
       cmha_packet_filter.absent:
         backend: iptables
@@ -196,7 +196,7 @@ cms1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms2
-          match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.12, dports: '5405', proto: udp}
     cmha no firewall at boot:
       cmha_packet_filter.not_kept:
         backend: iptables
@@ -204,19 +204,19 @@ cms1:
         - chain: INPUT
           family: ipv4
           id: INPUT cms1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
+          match: {dports: '5405', proto: udp, source: 192.0.2.11}
         - chain: INPUT
           family: ipv4
           id: INPUT cms2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
+          match: {dports: '5405', proto: udp, source: 192.0.2.12}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT cms1
-          match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.11, dports: '5405', proto: udp}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT cms2
-          match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.12, dports: '5405', proto: udp}
         save: false
         saved:
           ipv4: /etc/iptables/rules.v4
@@ -277,6 +277,14 @@ cms1:
           cmha-start-guard:
             references: [cloudera-scm-server]
   cmha.corosync:
+    cmha corosync key:
+      cmha_corosync.authkey:
+        name: /etc/corosync/authkey
+        needed: true
+        require:
+        - {sls: cmha.packages}
+        require_in:
+        - {file: cmha corosync.conf}
     cmha corosync state directory:
       file.directory:
         name: /var/lib/corosync
@@ -292,8 +300,10 @@ cms1:
           # Written by Salt (cmha) on cms1; the source is the pillar of site east.
           totem {
               cluster_name: cmf
-              secauth: off
-              transport: udpu
+              crypto_cipher: aes256
+              crypto_hash: sha256
+              secauth: on
+              transport: knet
               version: 2
           }
 
@@ -367,7 +377,7 @@ cms1:
           chain: INPUT
           family: ipv4
           id: INPUT cms1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
+          match: {dports: '5405', proto: udp, source: 192.0.2.11}
     cmha firewall INPUT cms2:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -379,7 +389,7 @@ cms1:
           chain: INPUT
           family: ipv4
           id: INPUT cms2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
+          match: {dports: '5405', proto: udp, source: 192.0.2.12}
     cmha firewall OUTPUT cms1:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -391,7 +401,7 @@ cms1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms1
-          match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.11, dports: '5405', proto: udp}
     cmha firewall OUTPUT cms2:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -403,7 +413,7 @@ cms1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms2
-          match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.12, dports: '5405', proto: udp}
     cmha firewall at boot:
       cmha_packet_filter.kept:
         backend: iptables
@@ -411,19 +421,19 @@ cms1:
         - chain: INPUT
           family: ipv4
           id: INPUT cms1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
+          match: {dports: '5405', proto: udp, source: 192.0.2.11}
         - chain: INPUT
           family: ipv4
           id: INPUT cms2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
+          match: {dports: '5405', proto: udp, source: 192.0.2.12}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT cms1
-          match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.11, dports: '5405', proto: udp}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT cms2
-          match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.12, dports: '5405', proto: udp}
         save: false
         saved:
           ipv4: /etc/iptables/rules.v4
@@ -640,6 +650,13 @@ cms1:
         user: root
     cmha server agent asks by:
       pkg.installed: {name: curl, unless: command -v curl}
+  cmha.shared_key:
+    cmha shared key:
+      cmha_corosync.key_taken:
+        name: /etc/corosync/authkey
+        require:
+        - {sls: cmha.identity}
+        - {sls: cmha.packages}
   cmha.start:
     cmha both nodes have joined:
       crm.joined:
@@ -753,10 +770,9 @@ cms1:
         timeout: 600
   cmha.waiting:
     cmha corosync.conf waits for the orchestration:
-      test.show_notification: {text: 'Corosync''s files stay as they are on cms1. Pillar has new values
-          for nothing, and both hosts of the pair have to be restarted with them. To do that while cloudera-scm-server
-          keeps running, run: salt-run state.orch cmha.orchestrate pillar=''{cmha_only: {sites: east,
-          pair: cms}}'''}
+      test.show_notification: {text: 'cms1 has no key for Corosync yet, so corosync.conf isn''t written.
+          To give the host its pair''s key, run: salt-run state.orch cmha.orchestrate pillar=''{cmha_only:
+          {sites: east, pair: cms}}'''}
 mgmt1:
   cmha.agent:
     cmha ocf agent:
@@ -919,7 +935,7 @@ mgmt1:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
+          match: {dports: '5405', proto: udp, source: 192.0.2.21}
     cmha no firewall INPUT mgmt2:
       cmha_packet_filter.absent:
         backend: iptables
@@ -931,7 +947,7 @@ mgmt1:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
+          match: {dports: '5405', proto: udp, source: 192.0.2.22}
     cmha no firewall OUTPUT mgmt1:
       cmha_packet_filter.absent:
         backend: iptables
@@ -943,7 +959,7 @@ mgmt1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt1
-          match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.21, dports: '5405', proto: udp}
     cmha no firewall OUTPUT mgmt2:
       cmha_packet_filter.absent:
         backend: iptables
@@ -955,7 +971,7 @@ mgmt1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt2
-          match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.22, dports: '5405', proto: udp}
     cmha no firewall at boot:
       cmha_packet_filter.not_kept:
         backend: iptables
@@ -963,19 +979,19 @@ mgmt1:
         - chain: INPUT
           family: ipv4
           id: INPUT mgmt1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
+          match: {dports: '5405', proto: udp, source: 192.0.2.21}
         - chain: INPUT
           family: ipv4
           id: INPUT mgmt2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
+          match: {dports: '5405', proto: udp, source: 192.0.2.22}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt1
-          match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.21, dports: '5405', proto: udp}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt2
-          match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.22, dports: '5405', proto: udp}
         save: false
         saved:
           ipv4: /etc/iptables/rules.v4
@@ -1045,6 +1061,14 @@ mgmt1:
           cmha-start-guard:
             references: [cloudera-scm-agent]
   cmha.corosync:
+    cmha corosync key:
+      cmha_corosync.authkey:
+        name: /etc/corosync/authkey
+        needed: true
+        require:
+        - {sls: cmha.packages}
+        require_in:
+        - {file: cmha corosync.conf}
     cmha corosync state directory:
       file.directory:
         name: /var/lib/corosync
@@ -1060,8 +1084,10 @@ mgmt1:
           # Written by Salt (cmha) on mgmt1; the source is the pillar of site east.
           totem {
               cluster_name: mgmt
-              secauth: off
-              transport: udpu
+              crypto_cipher: aes256
+              crypto_hash: sha256
+              secauth: on
+              transport: knet
               version: 2
           }
 
@@ -1135,7 +1161,7 @@ mgmt1:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
+          match: {dports: '5405', proto: udp, source: 192.0.2.21}
     cmha firewall INPUT mgmt2:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -1147,7 +1173,7 @@ mgmt1:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
+          match: {dports: '5405', proto: udp, source: 192.0.2.22}
     cmha firewall OUTPUT mgmt1:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -1159,7 +1185,7 @@ mgmt1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt1
-          match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.21, dports: '5405', proto: udp}
     cmha firewall OUTPUT mgmt2:
       cmha_packet_filter.allowed:
         backend: iptables
@@ -1171,7 +1197,7 @@ mgmt1:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt2
-          match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.22, dports: '5405', proto: udp}
     cmha firewall at boot:
       cmha_packet_filter.kept:
         backend: iptables
@@ -1179,19 +1205,19 @@ mgmt1:
         - chain: INPUT
           family: ipv4
           id: INPUT mgmt1
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
+          match: {dports: '5405', proto: udp, source: 192.0.2.21}
         - chain: INPUT
           family: ipv4
           id: INPUT mgmt2
-          match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
+          match: {dports: '5405', proto: udp, source: 192.0.2.22}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt1
-          match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.21, dports: '5405', proto: udp}
         - chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt2
-          match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
+          match: {destination: 192.0.2.22, dports: '5405', proto: udp}
         save: false
         saved:
           ipv4: /etc/iptables/rules.v4
@@ -1488,6 +1514,13 @@ mgmt1:
         user: root
     cmha server agent asks by:
       pkg.installed: {name: curl, unless: command -v curl}
+  cmha.shared_key:
+    cmha shared key:
+      cmha_corosync.key_taken:
+        name: /etc/corosync/authkey
+        require:
+        - {sls: cmha.identity}
+        - {sls: cmha.packages}
   cmha.start:
     cmha both nodes have joined:
       crm.joined:
@@ -1601,7 +1634,6 @@ mgmt1:
         timeout: 600
   cmha.waiting:
     cmha corosync.conf waits for the orchestration:
-      test.show_notification: {text: 'Corosync''s files stay as they are on mgmt1. Pillar has new values
-          for nothing, and both hosts of the pair have to be restarted with them. To do that while cloudera-scm-agent
-          keeps running, run: salt-run state.orch cmha.orchestrate pillar=''{cmha_only: {sites: east,
-          pair: mgmt}}'''}
+      test.show_notification: {text: 'mgmt1 has no key for Corosync yet, so corosync.conf isn''t written.
+          To give the host its pair''s key, run: salt-run state.orch cmha.orchestrate pillar=''{cmha_only:
+          {sites: east, pair: mgmt}}'''}

@@ -1,5 +1,88 @@
 debian-11: {}
 debian-12:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        daemons: [corosync, pacemaker]
+        is_softdog: true
+        node: cms1
+        wait: 0
+      dir_mode: '0755'
+      group: root
+      makedirs: true
+      mode: '0644'
+      name: /etc/systemd/system/cmha-quorum.service
+      require:
+      - {cmha_daemons: cmha SBD's packages}
+      require_in:
+      - {cmha_daemons: cmha SBD is known as its files say}
+      source: salt://cmha/files/sbd/cmha-quorum.service
+      template: jinja
+      user: root
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        daemons: [corosync, pacemaker]
+        is_softdog: true
+        node: cms1
+        wait: 0
+      dir_mode: '0755'
+      group: root
+      makedirs: true
+      mode: '0644'
+      name: /etc/systemd/system/cmha-reset.service
+      require:
+      - {cmha_daemons: cmha SBD's packages}
+      require_in:
+      - {cmha_daemons: cmha SBD is known as its files say}
+      source: salt://cmha/files/sbd/cmha-reset.service
+      template: jinja
+      user: root
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        daemons: [corosync, pacemaker]
+        is_softdog: true
+        node: cms1
+        wait: 0
+      dir_mode: '0755'
+      group: root
+      makedirs: true
+      mode: '0644'
+      name: /etc/systemd/system/sbd.service.d/cmha.conf
+      require:
+      - {cmha_daemons: cmha SBD's packages}
+      require_in:
+      - {cmha_daemons: cmha SBD is known as its files say}
+      source: salt://cmha/files/sbd/sbd.conf
+      template: jinja
+      user: root
+  cmha /usr/lib/cmha/quorum:
+    file.managed:
+      dir_mode: '0755'
+      group: root
+      makedirs: true
+      mode: '0644'
+      name: /usr/lib/cmha/quorum
+      require:
+      - {cmha_daemons: cmha SBD's packages}
+      require_in:
+      - {cmha_daemons: cmha SBD is known as its files say}
+      source: salt://cmha/files/sbd/quorum
+      user: root
+  cmha /usr/lib/cmha/softdog:
+    file.managed:
+      dir_mode: '0755'
+      group: root
+      makedirs: true
+      mode: '0644'
+      name: /usr/lib/cmha/softdog
+      require:
+      - {cmha_daemons: cmha SBD's packages}
+      require_in:
+      - {cmha_daemons: cmha SBD is known as its files say}
+      source: salt://cmha/files/sbd/softdog
+      user: root
   cmha SBD can run here:
     cmha_sbd.can_run:
       name: cmf
@@ -7,9 +90,16 @@ debian-12:
       - {sls: cmha.packages}
       wanted:
         disks: [/dev/disk/by-id/scsi-3600a0b80]
-        settings: {SBD_DEVICE: '"/dev/disk/by-id/scsi-3600a0b80"', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /dev/watchdog,
-          SBD_WATCHDOG_TIMEOUT: '15'}
+        names: {cms1: cms1, cms2: cms2}
+        settings: {SBD_DEVICE: '"/dev/disk/by-id/scsi-3600a0b80"', SBD_OPTS: '"-n cms1"', SBD_PACEMAKER: 'yes',
+          SBD_WATCHDOG_DEV: /run/cmha-softdog, SBD_WATCHDOG_TIMEOUT: '15'}
+        starts_after_reset: false
+        sync_timeout: null
         timeout: 15
+        unit: {is_softdog: true, node: cms1, wait: 0}
+  cmha SBD is known as its files say:
+    cmha_daemons.known:
+      names: [sbd, cmha-quorum]
   cmha SBD starts with Corosync:
     cmha_daemons.at_boot:
       from_package: true
@@ -18,14 +108,21 @@ debian-12:
       - {cmha_sbd: cmha SBD's settings}
   cmha SBD's disks:
     cmha_sbd.disks_prepared:
-      disks: [/dev/disk/by-id/scsi-3600a0b80]
       here: true
       name: cmf
       require:
       - {cmha_daemons: cmha SBD's packages}
       require_in:
       - {cmha_sbd: cmha SBD's settings}
-      watchdog: 15
+      wanted:
+        disks: [/dev/disk/by-id/scsi-3600a0b80]
+        names: {cms1: cms1, cms2: cms2}
+        settings: {SBD_DEVICE: '"/dev/disk/by-id/scsi-3600a0b80"', SBD_OPTS: '"-n cms1"', SBD_PACEMAKER: 'yes',
+          SBD_WATCHDOG_DEV: /run/cmha-softdog, SBD_WATCHDOG_TIMEOUT: '15'}
+        starts_after_reset: false
+        sync_timeout: null
+        timeout: 15
+        unit: {is_softdog: true, node: cms1, wait: 0}
   cmha SBD's packages:
     cmha_daemons.installed:
       daemons: [corosync, pacemaker, sbd]
@@ -36,9 +133,16 @@ debian-12:
     cmha_sbd.configured:
       name: /etc/default/sbd
       require:
-      - {cmha_daemons: cmha SBD's packages}
-      settings: {SBD_DEVICE: '"/dev/disk/by-id/scsi-3600a0b80"', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /dev/watchdog,
-        SBD_WATCHDOG_TIMEOUT: '15'}
+      - {cmha_daemons: cmha SBD is known as its files say}
+      settings: {SBD_DEVICE: '"/dev/disk/by-id/scsi-3600a0b80"', SBD_OPTS: '"-n cms1"', SBD_PACEMAKER: 'yes',
+        SBD_WATCHDOG_DEV: /run/cmha-softdog, SBD_WATCHDOG_TIMEOUT: '15'}
+      waits: false
+  cmha start after a reset:
+    cmha_daemons.not_at_boot:
+      from_package: true
+      name: cmha-reset
+      require:
+      - {cmha_daemons: cmha SBD is known as its files say}
   packages: [corosync, pacemaker, pacemaker-cli-utils, iptables, fence-agents]
 debian-13:
   cmha SBD's packages:
@@ -62,15 +166,9 @@ rhel-10:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, nftables]
 rhel-6:
-  cmha SBD can run here: isn't there
-  cmha SBD starts with Corosync: isn't there
-  cmha SBD's disks: isn't there
-  cmha SBD's packages: isn't there
-  cmha SBD's settings: isn't there
-  cmha pillar:
-    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) needs systemd, and this host has upstart;
-        use another fence agent'}
-  packages: null
+  cmha SBD's settings:
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
+  packages: [corosync, pacemaker, iptables, fence-agents]
 rhel-7:
   cmha SBD's packages:
     cmha_daemons.installed:
@@ -93,15 +191,9 @@ rhel-9:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables-nft]
 sles-11:
-  cmha SBD can run here: isn't there
-  cmha SBD starts with Corosync: isn't there
-  cmha SBD's disks: isn't there
-  cmha SBD's packages: isn't there
-  cmha SBD's settings: isn't there
-  cmha pillar:
-    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) needs systemd, and this host has sysvinit;
-        use another fence agent'}
-  packages: null
+  cmha SBD's settings:
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
+  packages: [corosync, pacemaker, iptables, fence-agents]
 sles-12:
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
@@ -124,16 +216,7 @@ tumbleweed:
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, nftables]
-ubuntu-14.04:
-  cmha SBD can run here: isn't there
-  cmha SBD starts with Corosync: isn't there
-  cmha SBD's disks: isn't there
-  cmha SBD's packages: isn't there
-  cmha SBD's settings: isn't there
-  cmha pillar:
-    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) needs systemd, and this host has upstart;
-        use another fence agent'}
-  packages: null
+ubuntu-14.04: {}
 ubuntu-16.04: {}
 ubuntu-18.04: {}
 ubuntu-20.04: {}

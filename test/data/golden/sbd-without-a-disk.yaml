@@ -1,5 +1,88 @@
 debian-11: {}
 debian-12:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        daemons: [corosync, pacemaker]
+        is_softdog: true
+        node: cms1
+        wait: 25
+      dir_mode: '0755'
+      group: root
+      makedirs: true
+      mode: '0644'
+      name: /etc/systemd/system/cmha-quorum.service
+      require:
+      - {cmha_daemons: cmha SBD's packages}
+      require_in:
+      - {cmha_daemons: cmha SBD is known as its files say}
+      source: salt://cmha/files/sbd/cmha-quorum.service
+      template: jinja
+      user: root
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        daemons: [corosync, pacemaker]
+        is_softdog: true
+        node: cms1
+        wait: 25
+      dir_mode: '0755'
+      group: root
+      makedirs: true
+      mode: '0644'
+      name: /etc/systemd/system/cmha-reset.service
+      require:
+      - {cmha_daemons: cmha SBD's packages}
+      require_in:
+      - {cmha_daemons: cmha SBD is known as its files say}
+      source: salt://cmha/files/sbd/cmha-reset.service
+      template: jinja
+      user: root
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        daemons: [corosync, pacemaker]
+        is_softdog: true
+        node: cms1
+        wait: 25
+      dir_mode: '0755'
+      group: root
+      makedirs: true
+      mode: '0644'
+      name: /etc/systemd/system/sbd.service.d/cmha.conf
+      require:
+      - {cmha_daemons: cmha SBD's packages}
+      require_in:
+      - {cmha_daemons: cmha SBD is known as its files say}
+      source: salt://cmha/files/sbd/sbd.conf
+      template: jinja
+      user: root
+  cmha /usr/lib/cmha/quorum:
+    file.managed:
+      dir_mode: '0755'
+      group: root
+      makedirs: true
+      mode: '0644'
+      name: /usr/lib/cmha/quorum
+      require:
+      - {cmha_daemons: cmha SBD's packages}
+      require_in:
+      - {cmha_daemons: cmha SBD is known as its files say}
+      source: salt://cmha/files/sbd/quorum
+      user: root
+  cmha /usr/lib/cmha/softdog:
+    file.managed:
+      dir_mode: '0755'
+      group: root
+      makedirs: true
+      mode: '0644'
+      name: /usr/lib/cmha/softdog
+      require:
+      - {cmha_daemons: cmha SBD's packages}
+      require_in:
+      - {cmha_daemons: cmha SBD is known as its files say}
+      source: salt://cmha/files/sbd/softdog
+      user: root
   cmha SBD can run here:
     cmha_sbd.can_run:
       name: cmf
@@ -7,8 +90,16 @@ debian-12:
       - {sls: cmha.packages}
       wanted:
         disks: []
-        settings: {SBD_DEVICE: '""', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /dev/watchdog, SBD_WATCHDOG_TIMEOUT: '5'}
+        names: {cms1: cms1, cms2: cms2}
+        settings: {SBD_DEVICE: '""', SBD_OPTS: '"-n cms1"', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /run/cmha-softdog,
+          SBD_WATCHDOG_TIMEOUT: '5'}
+        starts_after_reset: true
+        sync_timeout: null
         timeout: null
+        unit: {is_softdog: true, node: cms1, wait: 25}
+  cmha SBD is known as its files say:
+    cmha_daemons.known:
+      names: [sbd, cmha-quorum]
   cmha SBD starts with Corosync:
     cmha_daemons.at_boot:
       from_package: true
@@ -25,8 +116,16 @@ debian-12:
     cmha_sbd.configured:
       name: /etc/default/sbd
       require:
-      - {cmha_daemons: cmha SBD's packages}
-      settings: {SBD_DEVICE: '""', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /dev/watchdog, SBD_WATCHDOG_TIMEOUT: '5'}
+      - {cmha_daemons: cmha SBD is known as its files say}
+      settings: {SBD_DEVICE: '""', SBD_OPTS: '"-n cms1"', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /run/cmha-softdog,
+        SBD_WATCHDOG_TIMEOUT: '5'}
+      waits: false
+  cmha start after a reset:
+    cmha_daemons.at_boot:
+      from_package: true
+      name: cmha-reset
+      require:
+      - {cmha_daemons: cmha SBD is known as its files say}
   packages: [corosync, pacemaker, pacemaker-cli-utils, iptables]
 debian-13: {}
 debian-14: {}
@@ -39,14 +138,9 @@ rhel-10:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, nftables]
 rhel-6:
-  cmha SBD can run here: isn't there
-  cmha SBD starts with Corosync: isn't there
-  cmha SBD's packages: isn't there
-  cmha SBD's settings: isn't there
-  cmha pillar:
-    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) needs systemd, and this host has upstart;
-        use another fence agent'}
-  packages: null
+  cmha SBD's settings:
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
+  packages: [corosync, pacemaker, iptables]
 rhel-7:
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
@@ -60,14 +154,9 @@ rhel-9:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables-nft]
 sles-11:
-  cmha SBD can run here: isn't there
-  cmha SBD starts with Corosync: isn't there
-  cmha SBD's packages: isn't there
-  cmha SBD's settings: isn't there
-  cmha pillar:
-    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) needs systemd, and this host has sysvinit;
-        use another fence agent'}
-  packages: null
+  cmha SBD's settings:
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
+  packages: [corosync, pacemaker, iptables]
 sles-12:
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
@@ -84,15 +173,7 @@ tumbleweed:
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, nftables]
-ubuntu-14.04:
-  cmha SBD can run here: isn't there
-  cmha SBD starts with Corosync: isn't there
-  cmha SBD's packages: isn't there
-  cmha SBD's settings: isn't there
-  cmha pillar:
-    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) needs systemd, and this host has upstart;
-        use another fence agent'}
-  packages: null
+ubuntu-14.04: {}
 ubuntu-16.04: {}
 ubuntu-18.04: {}
 ubuntu-20.04: {}
