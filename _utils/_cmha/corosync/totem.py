@@ -24,7 +24,7 @@ def links(pair):
     How the nodes of a pair talk.
 
     pair
-        A pair, as ``cmha_site.site`` or ``cmha_corosync.for_version`` makes it.
+        A pair, as ``cmha_site.site`` or ``corosync_settings.for_version`` makes it.
 
     Returns a list of mappings, one a link: ``number``; ``proto``, ``udp`` or ``sctp``; ``ports``, those that
     packets go to; ``multicast``, whether they go to a multicast or broadcast address too.

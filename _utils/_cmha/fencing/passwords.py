@@ -12,7 +12,6 @@ from collections.abc import Callable
 
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import values as cib_values
-from _cmha.util.advised import Advised
 from _cmha.util.mappings import mapping, overlaid
 
 _PLACE = cib_values.PLACE_OF_PASSWORDS
@@ -197,28 +196,6 @@ def is_open(agent, params):
     """
     said = [way for way in _of_agent(agent) if _is_plain(params.get(way.param))]
     return any(not way.others or not way.others.items() <= params.items() for way in said)
-
-
-def left(primitives):
-    """
-    The passwords that a cluster has in its configuration, though its agents read them from cmha's files by
-    now.
-
-    primitives
-        The cluster's, mapping by name.
-
-    Returns a list of lines, each with the command that takes one away.
-    """
-    return [
-        Advised(
-            f"the password of {name} is no longer needed in the CIB, where every member of the group "
-            "haclient can read it",
-            f"remove it with crm_resource --resource {name} --delete-parameter {way.param}",
-        )
-        for name, each in primitives.items()
-        for way in _FENCE_AGENTS
-        if way.param in each.get("params", {}) and is_there(each["params"].get(way.reads, ""))
-    ]
 
 
 def is_told(kept_one: dict, primitives: dict) -> bool:

@@ -170,7 +170,6 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "certified": True,
         "fenced": False,
         "fence_devices": [],
-        "open_passwords": [],
         "started": [],
         "outside": True,
         "no_agent": [],
@@ -667,7 +666,7 @@ def test_a_password_that_differs_is_drift(host, there):
     there.pillar["pairs"]["cms"]["pacemaker"]["primitives"]["fence"] = FENCE
     there.says.update({"crm.query": CIB, "cmha_fencing.unkept_passwords": ["fence-cms2"]})
     assert any(
-        line.startswith("the password of fence-cms2 differs from pillar")
+        line.startswith("the password file of fence-cms2 differs from pillar")
         for line in host.health(KNOWN)["drift"]
     )
 

@@ -322,8 +322,6 @@ def test_every_function_and_file_that_is_named_is_there(formula, docs):
     for folder, module, alias in set(SECOND_NAME.findall("\n".join(texts.values()))):
         path = formula / "_utils" / folder.replace(".", "/") / f"{module}.py"
         rooms_.setdefault(alias, set()).update(names_in(path))
-    # two docstrings call this module so
-    rooms_["cmha_corosync"].update(names_in(formula / "_utils/_cmha/pillar/corosync_settings.py"))
     lost = []
     for path, text in {**texts, **docs}.items():
         for room, name in re.findall(r"`(\w+)\.(\w+)[`(]", text):

@@ -25,7 +25,6 @@ from _cmha.corosync import quorum_device
 from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import manual, stop_timeout
-from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.host.answers import (
     cmha_highstate,
     cmha_seen,
@@ -115,7 +114,6 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
     if not versions["pacemaker"]:
         package = pacemaker_package.seek(__salt__, cmha["crmsh"], other_states)
     unfit_sbd = host_findings.of_lines("sbd-unfit", _sbd_unfit(cmha, running, cib))
-    passwords = host_findings.of_lines("fence-password-in-cib", _open_passwords(cib))
     no_agent = host_findings.of_lines("fence-agent-missing", _missing_fence_agents(cmha))
     return {
         "pillar": cmha_site.digest(pillar),
@@ -168,9 +166,8 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "certified": not cmha["wants_certificate"] or cmha_qdevice.certified(cmha["cluster_name"]),
         "fenced": _can_fence(cib) and not _loses_all_fencing(cmha, cib),
         "fence_devices": cib_fencing.devices(cib),
-        "open_passwords": findings.lines(passwords),
         "no_agent": findings.lines(no_agent),
-        "findings": host_findings.to_json(unfit_sbd + passwords + no_agent),
+        "findings": host_findings.to_json(unfit_sbd + no_agent),
         "misunderstood": crm_agents.misunderstood(cmha["pacemaker"], cib),
         "in_our_maintenance": maintenance["on"] and maintenance["ours"],
         "paused": pause_mark.in_force(cib),
@@ -192,10 +189,6 @@ def _loses_all_fencing(cmha, cib):
 
 def _can_fence(cib):
     return cmha_fencing.on(cib) and not manual.is_all(cib)
-
-
-def _open_passwords(cib):
-    return cmha_fence_passwords.left(cib_configuration.model(cib, ["primitives"])["primitives"])
 
 
 def _missing_fence_agents(cmha):
@@ -412,7 +405,7 @@ def _compared(seen, cmha):
                 Finding(
                     "pillar-drift",
                     WARNING,
-                    f"the password of {name} differs from pillar",
+                    f"the password file of {name} differs from pillar",
                     "run the orchestration, which tests the password from both hosts",
                     subject=name,
                 )
