@@ -345,6 +345,8 @@ def test_no_rhel_since_8_has_crmsh():
 @pytest.mark.parametrize("platform", PLATFORMS)
 def test_the_readmes_pillar_is_enough(minion, platform):
     pillar = recipes.readme()["cmha"]
+    if platform in ("rhel-6", "sles-11"):  # Corosync 1.x has no quorum device
+        del pillar["qnetd"]
     for host in HOSTS:
         files = show(minion(reports(platform)[0], f"{host}.example.com"), pillar)
         assert "test.fail_without_changes" not in as_text(files)

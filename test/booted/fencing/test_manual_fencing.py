@@ -68,7 +68,7 @@ def test_after_a_crash_the_standby_waits_for_a_person(lab):
     print(lab.typed("cmha.status")[1], shown)
     assert f"is_off={victim}" in shown
     assert peer(victim) not in [each.host for each in lab.active(began)]
-    assert acted(lab, "recover", f"is_off={victim}")[2]["error"] is None
+    assert acted(lab, "recover", f"is_off={victim}")[0] == 0
     served(lab, peer(victim))
     rejoined(lab, victim)
     assert_only_fencing_is_missing(lab)
@@ -79,7 +79,7 @@ def test_a_crashed_host_that_has_booted_needs_no_word_of_a_person(lab):
     lab.run("crash", victim)
     wait_until_fencing_has_failed(lab, victim)
     lab.run("boot", victim)
-    assert acted(lab, "recover")[2]["error"] is None
+    assert acted(lab, "recover")[0] == 0
     served(lab, active_node(lab))
     assert_only_fencing_is_missing(lab)
 

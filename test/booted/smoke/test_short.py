@@ -96,7 +96,7 @@ def test_without_fencing_the_standby_waits_for_a_person(lab):
     lab.run("crash", victim)
     wait_until_fencing_has_failed(lab, victim)
     assert lab.code(peer(victim), "sh", "-c", PAGE) != 0
-    assert acted(lab, "recover", f"is_off={victim}")[2]["error"] is None
+    assert acted(lab, "recover", f"is_off={victim}")[0] == 0
     served(lab, peer(victim))
     rejoined(lab, victim)
 

@@ -142,7 +142,7 @@ def test_each_warning_of_the_history_has_its_code(cms, monkeypatch):
 def test_each_warning_of_preflight_has_its_code(master_of, fitness, load_file):
     report = master_of(of(SITE), **{"cmha_host.fitness": fitness}).preflight()
     screen = [line for line, _ in load_file("_output/cmha.py").lines(report)]
-    assert "no-fencing" in list_codes_of_warnings(screen, report)
+    assert "cannot-fence" in list_codes_of_warnings(screen, report)
 
 
 @pytest.mark.parametrize("command", ["metrics", "report"])
