@@ -331,7 +331,8 @@ def test_a_pair_gets_a_quorum_device(lab, platform, orchestrated):
     votes = {"state": "Connected", "tls": True, "votes": True}
     assert (code, data["sites"]["lab"]["cms"]["device"]) == (0, dict.fromkeys(CMS, votes))
     assert lab.on(THIRD, "systemctl", "is-enabled", "corosync-qnetd") == "enabled"
-    lab.write_pillar(site, [*platform.hosts, THIRD])
+    removed = ROLE + "\n      corosync: {quorum: {two_node: 1}}"
+    lab.write_pillar(site.replace(ROLE, removed), [*platform.hosts, THIRD])
     assert lab.orchestrate().code == 0
     assert lab.faults() == []
 

@@ -12,12 +12,13 @@ from upgrading import highstates, server, sync
 
 RELEASE = "1a355788"
 ONE_LINE = "  qnetd: third\n"
-GUIDE = "  pacemaker: {properties: {stonith-enabled: false}}\n"
+TWO_NODES = "  corosync: {quorum: {two_node: 1}}\n"  # confirms that the third host is to go
+GUIDE = TWO_NODES + "  pacemaker: {properties: {stonith-enabled: false}}\n"
 SITE = states.pair_alone(examples.in_the_lab("smallest"), "cms")
 
 
 @pytest.fixture(
-    scope="module", params=[("", ONE_LINE, "", GUIDE), (ONE_LINE, GUIDE)], ids=["later", "at-once"]
+    scope="module", params=[("", ONE_LINE, TWO_NODES, GUIDE), (ONE_LINE, GUIDE)], ids=["later", "at-once"]
 )
 def lines(request):
     return request.param
@@ -50,6 +51,7 @@ def protection(lab):
 EXPECTED = {
     GUIDE: ("false", False, [False, False], True),
     "": ("true", True, [False, False], True),
+    TWO_NODES: ("true", True, [False, False], True),
     ONE_LINE: ("true", False, [True, True], False),
 }
 
@@ -65,11 +67,12 @@ def test_only_the_orchestration_changes_the_protection_and_a_client_misses_nothi
             code, shown = lab.typed("state.orch", "cmha.orchestrate")
             print(planned, shown)
         assert (code, protection(lab)) == (0, EXPECTED[line])
+        assert "error" not in planned
         assert ("stonith-enabled" in planned) == (GUIDE in (before, line))
         assert (seen["asked"] > 20, seen["missed"]) == (True, [])
         assert (active_node(lab), server(lab)) == running
         assert orchestrated(lab).changed == {}
-        if line:
+        if line in (ONE_LINE, GUIDE):
             it_is_good(lab)
         else:
             assert [each["code"] for each in status(lab)[1]["findings"]] == ["cannot-fence"]
