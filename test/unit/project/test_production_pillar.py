@@ -94,4 +94,9 @@ def test_preflight_has_no_error_and_no_warning(
 def test_preflight_warns_of_the_guides_settings_on_the_same_hosts(site_model: Any) -> None:
     pair = site_model(recipes.pillar("guide")["cmha"])["pairs"][0]
     _, warnings = preflight.judge(pair, _ready_hosts(pair, "iptables"), "0f", 0.0, 0.0)
-    assert {each.code for each in warnings} == {"no-fencing"}
+    assert {each.code for each in warnings} == {"no-authentication", "no-fencing"}
+
+
+def test_preflight_has_no_warning_for_the_readmes_pillar(site_model: Any) -> None:
+    for pair in site_model(recipes.readme()["cmha"])["pairs"]:
+        assert preflight.judge(pair, _ready_hosts(pair, "iptables"), "0f", 0.0, 0.0) == ([], [])
