@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Any
 
-from _cmha.checks import standby
+from _cmha.checks import standby, status_fencing
 from _cmha.cloudera import faults_of_software
 from _cmha.util.findings import WARNING, Finding
 
@@ -24,7 +24,7 @@ Report = Mapping[str, Any]
 
 
 class Fencing(Enum):
-    """Whether a node's peer could cut its power."""
+    """Whether a node's peer could cut its power, and go on."""
 
     WORKS = auto()
     OFF = auto()
@@ -109,9 +109,9 @@ def read_fencing(report: Report, node: str) -> Fencing:
     if not report["fencing"]["on"]:
         return Fencing.OFF
     causes = report["survival"].get(node, {}).get("why", ())
-    has_no_device = any(each.code == "cannot-fence" for each in causes)
+    is_in_vain = any(each.code in status_fencing.AFTER_A_LOSS for each in causes)
     if (
-        has_no_device
+        is_in_vain
         or report["fencing"].get("is_manual")
         or node in report["fencing"].get("in_vain", ())
     ):

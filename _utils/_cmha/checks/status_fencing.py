@@ -17,6 +17,9 @@ from _cmha.util.findings import WARNING, Finding
 
 _CLOCK_SKEW_SECONDS = 5
 
+# The causes that keep the peer from taking over only once the node is gone
+AFTER_A_LOSS = frozenset(("cannot-fence", "survivor-has-no-quorum"))
+
 
 def seen(cluster, facts=()):
     """
@@ -100,12 +103,12 @@ def list_faults(report: Mapping) -> list[Finding]:
 
 
 def can_move(survival: Mapping, node: str) -> bool:
-    """Whether the peer would start the service once it has stopped on that node. That needs no fencing."""
+    """Whether the peer would start the service once it has stopped on that node. Both hosts stay up."""
     foreseen = survival.get(node)
     if not foreseen:
         return False
     causes = {each.code for each in foreseen["why"]}
-    return bool(foreseen["takes_over"]) or causes == {"cannot-fence"}
+    return bool(foreseen["takes_over"]) or (bool(causes) and causes <= AFTER_A_LOSS)
 
 
 def _has_failed(node, events):

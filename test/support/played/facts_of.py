@@ -163,13 +163,19 @@ def _quorum_device(pair, host):
     return {"state": "Connected" if votes else "Connect failed", "tls": votes, "votes": votes}
 
 
+def _why_not_fenced(pair, host):
+    if lacks_vote(pair, host):
+        return [f"this host would have no quorum without {pair.peer(host).name}"]
+    return unfenced(pair, pair.peer(host))
+
+
 def survey(pair, host, asks_devices):
     is_server_down = pair.role == "agent" and not pair.site.pairs["cms"].is_served
     return {
         "needs": needs(pair, host),
         "roles": None,
         "fault": "the server hangs up" if is_server_down else agents_fault(pair, host),
-        "unfenced": unfenced(pair, pair.peer(host)) if asks_devices else [],
+        "unfenced": _why_not_fenced(pair, host) if asks_devices else [],
     }
 
 

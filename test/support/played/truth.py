@@ -103,4 +103,5 @@ def _lets_go(pair, host):
     if not host.answers_salt and not host.is_member:
         return pair.can_be_fenced(host) and not host.has_left and not host.patch
     is_stuck = host.process is not Process.NONE and Flaw.HANGING in host.flaws
-    return not is_stuck or pair.can_be_fenced(host)
+    goes_on = not pair.watchdogs or pair.site.votes_for(pair.peer(host))
+    return not is_stuck or (pair.can_be_fenced(host) and goes_on)

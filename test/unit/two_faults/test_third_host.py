@@ -96,6 +96,16 @@ def test_recover_gets_quorum_from_the_booted_host_while_the_third_host_is_off(pl
     assert (done.code, done.steps[0]) == (0, "let cms1 rejoin its cluster"), done.told
 
 
+def test_recover_moves_the_service_while_the_third_host_is_off():
+    outcome = play("none", THIRD_IS_OFF, "the firewall shuts clients out")
+    assert (outcome.broken, outcome.serves_on) == ([], "standby")
+
+
+def test_no_stop_is_risked_whose_failure_would_reset_both_hosts():
+    outcome = play("none", THIRD_IS_OFF, "a needed mount hangs")
+    assert (outcome.broken, outcome.serves_on, outcome.steps) == ([], "active", [])
+
+
 def test_recover_asks_for_no_word_that_would_give_no_quorum(played):
     played.after(active=THIRD_IS_OFF).after(active=OFF)
     done = played.recover(is_off=["cms1"])

@@ -67,8 +67,16 @@ def take(settings: dict[str, Any], java: str | None, asks_devices: bool) -> Surv
             "needs": needs,
             "roles": {"running": [], "last_seen": last_seen, "time": 0},
             "fault": agent["fault"] or _why_no_roles(needs),
-            "unfenced": crm_forecast.unfenced(settings["nodes"][1]) if asks_devices else [],
+            "unfenced": _why_not_fenced(settings["nodes"][1]) if asks_devices else [],
         }
+
+
+def _why_not_fenced(peer: str) -> list[str]:
+    """Without the quorum device's vote, the end of the peer would be the end of this host too."""
+    if crm_forecast.ended_alone():
+        return [f"this host would have no quorum without {peer}"]
+    lines: list[str] = crm_forecast.unfenced(peer)
+    return lines
 
 
 def _why_no_roles(needs: Any) -> str | None:
