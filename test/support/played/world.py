@@ -744,6 +744,7 @@ class Pair:
         if host is self.stopped_on and not self.is_fit(host) and could_go_on:
             self.events.append(("return", host, self.actor, True))
         self.stopped_on = None
+        self._mount_by_agent(host)
         self._begin_process(host)
         if host is not self.recovers_on:
             host.life.begin_anew(self.site.now)
@@ -771,10 +772,13 @@ class Pair:
             if self.site.now - self.peer(host).life.gave_way < deaths.MOVES_APART_SECONDS:
                 self._lift_ban(self.peer(host))
 
-    def _starts(self, host):
-        if self.site.has_filer:  # the resource agent mounts
+    def _mount_by_agent(self, host):
+        if self.site.has_filer:
             host.flaws.discard(Flaw.UNMOUNTED)
             host.has_mount_failed_at_boot = False
+
+    def _starts(self, host):
+        self._mount_by_agent(host)
         return self._can_run(host)
 
     def _can_run(self, host):
