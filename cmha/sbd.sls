@@ -45,7 +45,7 @@ cmha {{ path }}:
     - source: salt://cmha/files/sbd/{{ source }}
 {% if '.' in source %}
     - template: jinja
-    - context: {{ data(dict(sbd.unit, daemons=cmha.daemons)) }}
+    - context: {{ data(dict(sbd.unit, daemons=cmha.daemons, iptables=cmha.iptables_commands)) }}
 {% endif %}
     - user: root
     - group: root

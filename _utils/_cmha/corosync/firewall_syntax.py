@@ -87,6 +87,13 @@ def iptables_rule(rule):
     return " ".join([*words, f"-p {proto} -m multiport --dports {ports} -j ACCEPT"])
 
 
+def iptables_command(rule: dict) -> str:
+    """A line for ``sh`` that adds a rule unless it is there."""
+    command = "ip6tables" if rule["family"] == "ipv6" else "iptables"
+    words = f"{rule['chain']} {iptables_rule(rule)}"
+    return f"{command} -w -C {words} 2>/dev/null || {command} -w -I {words}"
+
+
 def iptables_saved(text, rule):
     """Whether a file that ``iptables-save`` wrote has a rule."""
     # before 1.4.16 a saved rule ends with a space

@@ -42,7 +42,8 @@ class Absence:
             fenced = f"{lost}, and {self.node} was {ended}"
         else:
             lost = f"{self.node} was lost"
-            fenced = f"{self.node} was lost and {ended}"
+            how = "lost and confirmed to be off" if self.is_confirmed else "lost and fenced"
+            fenced = f"{self.node} was {how}"
         if self.fenced is not None:
             return fenced
         return f"{lost}, and fencing {self.node} failed" if self.has_failed_fencing else lost

@@ -77,6 +77,7 @@ def test_a_host_that_is_cut_off_is_reset_and_comes_back(lab):
     lab.run("heal", cut)
     assert_whole(lab)
     assert list_resets(lab, began) == [cut]
+    assert "--dports 5405" in lab.on(cut, "iptables-save")
 
 
 def test_the_watchdog_resets_a_host_whose_sbd_is_frozen(lab):

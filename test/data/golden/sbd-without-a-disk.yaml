@@ -4,6 +4,14 @@ debian-12:
     file.managed:
       context:
         daemons: [corosync, pacemaker]
+        iptables: [iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null
+            || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables
+            -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null || iptables
+            -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables -w -C OUTPUT
+            -d 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null || iptables -w -I
+            OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables -w -C OUTPUT
+            -d 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null || iptables -w -I
+            OUTPUT -d 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT]
         is_softdog: true
         node: cms1
         wait: 25
@@ -23,6 +31,14 @@ debian-12:
     file.managed:
       context:
         daemons: [corosync, pacemaker]
+        iptables: [iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null
+            || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables
+            -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null || iptables
+            -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables -w -C OUTPUT
+            -d 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null || iptables -w -I
+            OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables -w -C OUTPUT
+            -d 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null || iptables -w -I
+            OUTPUT -d 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT]
         is_softdog: true
         node: cms1
         wait: 25
@@ -42,6 +58,14 @@ debian-12:
     file.managed:
       context:
         daemons: [corosync, pacemaker]
+        iptables: [iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null
+            || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables
+            -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null || iptables
+            -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables -w -C OUTPUT
+            -d 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null || iptables -w -I
+            OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables -w -C OUTPUT
+            -d 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null || iptables -w -I
+            OUTPUT -d 192.0.2.12/32 -p udp -m multiport --dports 5405 -j ACCEPT]
         is_softdog: true
         node: cms1
         wait: 25
@@ -130,18 +154,138 @@ debian-12:
 debian-13: {}
 debian-14: {}
 leap-42:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
 rhel-10:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: []
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: []
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: []
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, nftables]
 rhel-6:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
 rhel-7:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
@@ -154,28 +298,268 @@ rhel-9:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables-nft]
 sles-11:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
 sles-12:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
 sles-15:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
 sles-16:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: []
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: []
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: []
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, nftables]
 tumbleweed:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: []
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: []
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: []
   cmha SBD's settings:
     cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, nftables]
-ubuntu-14.04: {}
-ubuntu-16.04: {}
-ubuntu-18.04: {}
+ubuntu-14.04:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+ubuntu-16.04:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+ubuntu-18.04:
+  cmha /etc/systemd/system/cmha-quorum.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/cmha-reset.service:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
+  cmha /etc/systemd/system/sbd.service.d/cmha.conf:
+    file.managed:
+      context:
+        iptables: ['iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405 -j ACCEPT
+            2>/dev/null || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT', 'iptables -w -C INPUT -s 192.0.2.12/32 -p udp -m multiport --dports 5404,5405
+            -j ACCEPT 2>/dev/null || iptables -w -I INPUT -s 192.0.2.12/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.11/32 -p udp -m multiport --dports
+            5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.11/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT', 'iptables -w -C OUTPUT -d 192.0.2.12/32 -p udp -m multiport
+            --dports 5404,5405 -j ACCEPT 2>/dev/null || iptables -w -I OUTPUT -d 192.0.2.12/32 -p udp
+            -m multiport --dports 5404,5405 -j ACCEPT']
 ubuntu-20.04: {}
 ubuntu-22.04: {}
 ubuntu-24.04: {}

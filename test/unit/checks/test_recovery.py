@@ -261,6 +261,7 @@ CASES = {
     "a start has failed, and a constraint bars the peer": (down(FAILED, {**ONLINE, **HINDERED}), State.HELD_BACK, "cleanup a"),
     "a monitor has failed beside a booted host": (down(STOPPED, {**ONLINE, "failures": (MONITOR,)}), State.HELD_BACK, "cleanup b | join a"),
     "the standby takes over without fencing": (down(SILENT, ONLINE, has_fencing=False, lacks_quorum=True), State.ON_ITS_WAY, "wait b"),
+    "a sole host lacks the third host's vote": (down({**ONLINE, "lacks_vote": True}, STOPPED, errors=["no-quorum"]), State.NO_VOTE, "join b"),
     "the only member is unfit": (down({**ONLINE, **UNFIT}, STOPPED, maintenance="cmha"), State.UNFIT, "join b, manage a"),
     "the booted host is unfit too": (down({**ONLINE, **UNFIT}, {**STOPPED, **UNFIT}, maintenance="cmha"), State.UNFIT, ""),
     "the service has died": (down(ONLINE, ONLINE, errors=["service-dead"], service=HINDERED), State.ON_ITS_WAY, "wait a"),

@@ -426,7 +426,7 @@ def test_the_lab_waits_for_what_can_be_said(formula):
                 yield re.sub(r"\{\w*\}", "{}", each.value)
 
     said = set(NOT_SAID)
-    for path in (*formula.glob("_*/**/*.py"), formula / "test/campaign/__main__.py"):
+    for path in (*formula.glob("_*/**/*.py"), *formula.glob("test/campaign/*.py")):
         said.update(*map(neighbours, texts(ast.parse(path.read_text()))))
     for path in (*formula.glob("cmha/**/*.*"), *formula.glob("test/lab/old-tools/*")):
         said |= neighbours(" ".join(re.sub(r"\{[{%].*?[%}]\}", "{}", path.read_text()).split()))

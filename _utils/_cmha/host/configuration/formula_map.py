@@ -137,6 +137,9 @@ def mapping(defaults, platforms, pillar=None, gets_key=False):
         "orchestrate": cmha_advice.orchestrate(site["site"], pair["pair"]),
         "firewall": firewall,
         "rules": rules,
+        "iptables_commands": [
+            packet_rules.iptables_command(rule) for rule in rules if backend == "iptables"
+        ],
         "crmsh": crmsh,
         "packages": packages + _knet_packages(platform, pair),
         "sbd_packages": for_sbd,
