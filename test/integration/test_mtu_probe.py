@@ -15,7 +15,7 @@ HOSTS = ("cms1", "cms2")
 # It begins when it is told to, so that both do at the same time
 PROBE = """
 import json, socket, sys
-import corosync_mtu
+from _cmha.host.corosync import corosync_mtu
 cmha, held = json.loads(sys.argv[1])
 own = cmha["node"]["addresses"][0]
 sockets = [socket.socket(socket.AF_INET6 if ":" in own else socket.AF_INET, socket.SOCK_DGRAM) for _ in held]
