@@ -26,7 +26,7 @@ def test_preflight(master_of, fitness):
     assert findings(report, "code", "severity", "site", "pair", "host") == [
         ("clock-skew", "error", "east", "cms", "cms2"),
         ("no-authentication", "warning", "east", "cms", None),
-        ("no-fencing", "warning", "east", "cms", None),
+        ("cannot-fence", "warning", "east", "cms", None),
     ]
     assert report["errors"] + report["warnings"] == [
         f"site east, pair cms: {text}; {advice}"
