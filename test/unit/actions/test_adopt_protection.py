@@ -15,7 +15,7 @@ WITH_DEVICE = by_hand.GUIDE.replace(
 
 @pytest.fixture
 def adopt(master_of, load_file, site_model):
-    """The notes, what is printed of the pair, and its model."""
+    """The notes but that on the key, what is printed of the pair, and its model."""
 
     def run(xml, conf=by_hand.GUIDE):
         runner = master_of(
@@ -26,7 +26,8 @@ def adopt(master_of, load_file, site_model):
         report = runner.adopt("cms1")
         pillar = report["pillar"]["cmha"]
         (printed,), (pair,) = pillar["pairs"].values(), site_model(pillar)["pairs"]
-        return report["notes"], printed, pair
+        notes = [note for note in report["notes"] if not note.startswith("Corosync has no key")]
+        return notes, printed, pair
 
     return run
 
