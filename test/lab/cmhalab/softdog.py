@@ -143,7 +143,12 @@ def main(fd):
     while True:
         # Also after the deadline: on a busy machine, a keepalive may have waited for this process.
         if select.select([fd], [], [], softdog.time_left())[0]:
-            server.answer()
+            try:
+                server.answer()
+            except OSError as error:
+                if error.errno != errno.ENODEV:
+                    raise
+                return 0  # sysvinit's last scripts unmount by force, just before the host ends
         if softdog.time_left() == 0:
             return EXPIRED
 

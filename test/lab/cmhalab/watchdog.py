@@ -38,8 +38,8 @@ class Watchdog:
             return (self.place / softdog.STATE).read_text() == "active\n"
         except FileNotFoundError:  # nobody has loaded it
             return False
-        except OSError:  # its process has ended, as the timer ran out
-            return True
+        except OSError:  # its process has ended, or is about to
+            return self.process.wait() == softdog.EXPIRED
 
     def remove(self):
         self.process.kill()
