@@ -39,6 +39,7 @@ _ADVICE = re.compile(
     r"|pkill -KILL pacemakerd|salt [\w-]+ cib_disk\.save|service salt-master restart"
     r"|salt-run cmha\.failover \w+(?: site=\w+)? drill=True"
 )
+_WAITS = "nothing can fence a host, so the standby waits"
 _RECORDS_OF_DEATHS = ("/var/run/cmha-server/life", "/var/run/cmha-agent/life")
 _NAME = re.compile(r"cluster_name: \w+")
 _PROPERTIES = ("dc-deadtime: 2s", "dc-deadtime: 3s")
@@ -350,12 +351,17 @@ class Field:
             done += self._say_who_is_off()
         while True:
             self.switch_on()
-            faults = self.lab.faults(f"pair={self.pair}")
+            faults = self._faults()
             if not faults or time.monotonic() > end:
                 return list(dict.fromkeys(done)), faults
             done += self._recover() or [
                 f"MORE: {each}" for each in self._as_told(faults, unfinished)
             ]
+
+    def _faults(self):
+        """A pair without protection is poor at its best, and says why."""
+        lines = self.lab.faults(f"pair={self.pair}")
+        return [each for each in lines if not (self.protection == "none" and _WAITS in each)]
 
     def switch_on(self):
         """All hosts, and wait until they are up."""
