@@ -242,3 +242,12 @@ def test_the_machines_watchdogs_are_hidden_and_its_settings_are_read_only(lab):
 @pytest.mark.parametrize("path", ["/proc/sysrq-trigger", "/proc/sys/kernel/sysrq"])
 def test_the_machines_sysrq_is_hidden(lab, path):
     assert lab.code(HOST, "sh", "-c", f"[ ! -e {path} ] || [ {path} -ef /dev/null ]") == 0
+
+
+def test_so_it_is_under_sysvinit(ready):
+    with booted(own_name("sysv"), LAB_HOSTS=HOST, LAB_INIT="sysvinit") as lab:
+        assert [mount_of(lab, path)[1] for path in ("/sys/devices", "/proc/sys")] == ["ro", "ro"]
+        feeds = f"modprobe softdog; cat {watchdogs.ATTRIBUTES}/identity; echo V >{DEVICE}"
+        assert lab.on(HOST, "sh", "-ec", feeds) == "Software Watchdog"
+        lab.run("reboot", HOST)
+        assert [each.by for each in watchdogs.resets(lab, HOST)] == ["reboot"]
