@@ -18,7 +18,9 @@ SITE = states.pair_alone(examples.in_the_lab("smallest"), "cms")
 
 
 @pytest.fixture(
-    scope="module", params=[("", ONE_LINE, TWO_NODES, GUIDE), (ONE_LINE, GUIDE)], ids=["later", "at-once"]
+    scope="module",
+    params=[("", ONE_LINE, TWO_NODES, GUIDE), (ONE_LINE, GUIDE)],
+    ids=["later", "at-once"],
 )
 def lines(request):
     return request.param

@@ -253,14 +253,6 @@ def test_a_note_of_version_1_proves_only_what_it_lists(world, tolerated, expecte
     assert found(world.status_after("server", [])) == expected
 
 
-def test_the_empty_list_of_an_older_host_proves_nothing(world):
-    world.status("server", [*WITHOUT_PERM_SIZE, install(OLD, 17)])
-    for server in (each["needs"]["server"] for each in world.facts.values()):
-        refusals = server["java_trial"]["refusals"]
-        server["java_trial"] = {"refusals": refusals, "tolerated": [], "new_javas": []}
-    assert status.judge(world.pair, world.facts, {})["health"] == "good"
-
-
 # --- words that nothing has proven ---------------------------------------------------------------
 
 

@@ -339,7 +339,8 @@ def test_a_story_falls_short_if_it_breaks_a_demand_or_ends_otherwise_than_when_p
 
 
 def test_each_damage_of_a_story_can_be_made_on_both_pairs():
-    assert set(scripts.DAMAGES) == {(each, pair) for each in Damage for pair in ("cms", "mgmt")}
+    damages = set(Damage) - {Damage.NO_VOTE}  # no booted story has a third host
+    assert set(scripts.DAMAGES) == {(each, pair) for each in damages for pair in ("cms", "mgmt")}
 
 
 def service(*lives, silent=()):
