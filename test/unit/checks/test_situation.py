@@ -16,7 +16,7 @@ SERVICE = {"resource": "cm", "nodes": [], "seen": [], "since": None}
 REPORT = {
     **{
         key: {}
-        for key in ("silent", "hosts", "hangs", "pacemaker", "unable", "survival", "fitness")
+        for key in ("silent", "hosts", "hangs", "pacemaker", "unable", "survival", "fitness", "device")
     },
     **{key: [] for key in ("findings", "failures", "leftovers")},
     "maintenance": "off",
