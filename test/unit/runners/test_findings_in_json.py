@@ -71,6 +71,7 @@ def test_a_host_that_preflight_and_plan_both_miss_is_one_finding(master_of, fitn
 def test_a_plan_is_disruptive_by_its_effects(master_of, fitness, action, disruptive):
     effects = [{"action": action, "what": "vip", "where": "cms1", "why": None}]
     plan = {"changes": {"x": 1}, "summary": ["in any words"], "warnings": [], "effects": effects}
+    plan["is_predicted"] = True
     functions = {
         "cmha_host.fitness": fitness,
         "state.apply": lambda *_, **__: {},
