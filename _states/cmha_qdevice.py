@@ -40,6 +40,12 @@ def certified(name, made=False):
             **ret,
             "comment": f"the orchestration would first issue a quorum device certificate for {name}",
         }
+    if made:
+        said = (
+            f"{__grains__['id']} has no certificate for the quorum device of {name}. Run the "
+            "orchestration, which issues one and starts the cluster on this host"
+        )
+        return {**ret, "result": False, "comment": said}
     return {
         **ret,
         "result": False,

@@ -39,8 +39,9 @@ cmha passwords before the start:
       - cmha_daemons: cmha corosync runs
 {% endif %}
 {% for daemon in cmha.daemons %}
-{% if loop.last %}
+{% if loop.index == 2 %}
 
+# Also before the quorum device: alone, this host could take the vote from a peer that runs the service
 cmha both nodes have joined:
   crm.joined:
     - name: {{ data(cmha.cluster_name) }}
@@ -59,7 +60,7 @@ cmha {{ daemon }} runs:
 {% if sbd %}
       - sls: {{ sbd }}
 {% endif %}
-{% elif loop.last %}
+{% elif loop.index == 2 %}
       - crm: cmha both nodes have joined
 {% else %}
       - cmha_daemons: cmha {{ loop.previtem }} runs

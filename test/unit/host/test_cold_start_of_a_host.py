@@ -172,7 +172,9 @@ def test_pacemaker_starts_once_corosync_has_its_peer(host, has_device):
     assert host.done == ["start corosync", *device, "start pacemaker"]
 
 
-def test_pacemaker_doesnt_start_without_the_peer(host):
+@pytest.mark.parametrize("has_device", [True, False])
+def test_pacemaker_doesnt_start_without_the_peer(host, has_device):
+    host.has_device = has_device
     with pytest.raises(CommandExecutionError, match="hasn't found its peer"):
         cold_start.with_peer("systemd", 120)
     assert host.running == {"corosync"}

@@ -42,6 +42,11 @@ def test_no_certificate(state):
     )
 
 
+def test_a_replaced_host_is_sent_to_the_orchestration(state):
+    ret = state(certified=False).certified("cmf", made=True)
+    assert (ret["result"], "Run the orchestration" in ret["comment"]) == (False, True)
+
+
 def test_no_certificate_in_a_test_run(state):
     ret = state(certified=False, test=True).certified("cmf", made=True)
     assert (ret["result"], ret["changes"]) == (True, {})

@@ -30,8 +30,9 @@ _SSH_PORT = 22
 def with_peer(init: str, seconds: int) -> None:
     """The peer's cluster runs, or is being started."""
     _start("corosync", init)
-    _start("corosync-qdevice", init)
     _need(_has_peer, seconds, "Corosync hasn't found its peer, so Pacemaker wasn't started")
+    # alone, this host could take the vote from a peer that runs the service
+    _start("corosync-qdevice", init)
     _start("pacemaker", init)
     _need(
         lambda: sum(map(crm_mon.is_in, _conditions().values())) > 1,
