@@ -173,7 +173,7 @@ def test_status_keeps_the_signal_that_wakes_a_stopped_process(
     """A stopped process doesn't end when it is told to, so a move or a restart may wait for minutes."""
 
     def health(host, known, usual=pair.answers["cmha_host.health"]):
-        frozen = {"answers": False, "frozen": "its process 7 is stopped"}
+        frozen = {"answers": False, "frozen": "its process 7 is stopped", "frozen_pid": 7}
         return {**usual(host, known), **(frozen if host == "h1" else {})}
 
     pair.answers["cmha_host.health"] = health
