@@ -187,6 +187,8 @@ quorum {
     two_node: 0
     device {
         model: net
+        sync_timeout: 15000
+        timeout: 5000
         votes: 1
         net {
             algorithm: lms
