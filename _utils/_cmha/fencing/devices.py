@@ -4,7 +4,6 @@ Fencing: what one device for each node means in Pacemaker's words, and what a ho
 Pure functions. Sources: ``pacemaker-fenced(7)``, Pacemaker Explained, "Fencing"; the library of fence-agents.
 """
 
-from dataclasses import asdict
 
 from _cmha.fencing import conflicts as cmha_fence_refusals
 from _cmha.fencing import in_cib as cib_fencing
@@ -188,9 +187,9 @@ def judged(pair, at):
         "misread": lines(misread),
         "needs": [[device, finding.line] for device, finding in needs],
         "findings": {
-            "doubts": list(map(asdict, doubts)),
-            "misread": list(map(asdict, misread)),
-            "needs": [[device, asdict(finding)] for device, finding in needs],
+            "doubts": list(map(_to_fields, doubts)),
+            "misread": list(map(_to_fields, misread)),
+            "needs": [[device, _to_fields(finding)] for device, finding in needs],
         },
     }
 
@@ -484,3 +483,8 @@ def has_devices(pair):
         A pair of a site's model.
     """
     return bool(devices(pair, pair["nodes"][0]["name"]))
+
+
+def _to_fields(finding):
+    """As plain data, of which ``Finding(**fields)`` has the same line."""
+    return {**finding.to_json(), "separator": finding.separator}

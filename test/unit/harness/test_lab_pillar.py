@@ -29,13 +29,16 @@ def of_a_lab(site, tmp_path, monkeypatch, **environment):
 def test_it_has_the_pairs_that_the_lab_has_hosts_of(hosts, pairs, tmp_path, monkeypatch):
     whole = rendered(SITE)
     kept = {pair: whole["pairs"][pair] for pair in pairs}
-    assert of_a_lab(SITE, tmp_path, monkeypatch, LAB_HOSTS=hosts) == {**whole, "pairs": kept}
+    assert of_a_lab(SITE, tmp_path, monkeypatch, LAB_HOSTS=hosts)["pairs"] == kept
 
 
-@pytest.mark.parametrize(("third", "qnetd"), [("yes", "third"), ("no", None)])
-def test_it_names_the_third_host_only_where_the_lab_has_one(third, qnetd, tmp_path, monkeypatch):
-    site = "cmha:\n  qnetd: third\n  site: lab\n"
-    assert of_a_lab(site, tmp_path, monkeypatch, LAB_THIRD=third).get("qnetd") == qnetd
+@pytest.mark.parametrize(
+    ("third", "qnetd", "guide"), [("yes", "third", {}), ("no", None, {"stonith-enabled": False})]
+)
+def test_it_has_the_third_host_or_the_guides_settings(third, qnetd, guide, tmp_path, monkeypatch):
+    site = of_a_lab(SITE, tmp_path, monkeypatch, LAB_THIRD=third)
+    assert site.get("qnetd") == qnetd
+    assert site["pacemaker"] == {"properties": {**guide, "dc-deadtime": "2s"}}
 
 
 def test_its_nodes_have_the_domain(tmp_path, monkeypatch):
