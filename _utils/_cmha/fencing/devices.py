@@ -4,7 +4,6 @@ Fencing: what one device for each node means in Pacemaker's words, and what a ho
 Pure functions. Sources: ``pacemaker-fenced(7)``, Pacemaker Explained, "Fencing"; the library of fence-agents.
 """
 
-
 from _cmha.fencing import conflicts as cmha_fence_refusals
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import passwords as cmha_fence_passwords

@@ -12,9 +12,13 @@ def without_guide(site):
     return site.replace(GUIDE, "")
 
 
+def without_third_host(site):
+    return re.sub(rf"^ *qnetd: {THIRD}\b.*\n", "", site, flags=re.MULTILINE)
+
+
 def with_guide(site):
     """The site's pillar with that word, and without the third host."""
-    site = re.sub(rf"^ *qnetd: {THIRD}\b.*\n", "", without_guide(site), flags=re.MULTILINE)
+    site = without_third_host(without_guide(site))
     return site.replace("properties: {", f"properties: {{{GUIDE}", 1)
 
 

@@ -245,7 +245,7 @@ def _keep_pillar_to(lab):
     text = pillar.read_text()
     if len(lab.pairs) == 1:
         text = pair_alone(text, *lab.pairs)
-    text = fencing.without_guide(text) if THIRD in lab.hosts else fencing.with_guide(text)
+    text = fencing.without_guide(text) if THIRD in lab.hosts else fencing.without_third_host(text)
     for host in lab.nodes:
         text = text.replace(f" {host}: {{", f" {lab.minion_id(host)}: {{")
     pillar.write_text(text)
