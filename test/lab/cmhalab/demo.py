@@ -272,7 +272,7 @@ def _never_twice(lab, since):
         both = " and ".join(twice.hosts)
         raise Unverified(f"{twice.service} was active on {both} at once, at {twice.start:.2f}")
     _title("Where the server ran, by its own log: on one host at a time")
-    for spell in spells:
+    for spell in sorted(spells, key=lambda each: each.start):
         if spell.service == "cloudera-scm-server":
             print(f"{spell.start - since:6.1f} s to {spell.end - since:6.1f} s  {spell.host}")
 
