@@ -30,7 +30,7 @@ include:
 
 cmha cluster waits for the orchestration:
   test.show_notification:
-    - text: {{ data('The cluster stays as it is: ' ~ course.waits ~ '. To apply the change, run: ' ~ course.command) }}
+    - text: {{ data('The cluster stays as it is: ' ~ course.waits ~ '. To apply the change, run: ' ~ course.get('command', cmha.orchestrate)) }}
 {% elif course.runs %}
   - cmha.cluster
 

@@ -2,7 +2,9 @@
 # Not in the guide: SBD, which ends its host when that was fenced by a disk, or has lost its quorum. It starts and
 # stops with Corosync, so nothing here starts it, and a cluster that runs gets it at its next start.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
+{% elif cmha.fencing.sbd and 'sbd_files' not in cmha %}{% include 'cmha/outdated.jinja' %}
+{% else %}
 {% set sbd = cmha.fencing.sbd %}
 
 include:

@@ -7,7 +7,7 @@
 {% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% else %}
 {# Both are certain to suit corosync.conf only now #}
-{% set sbd = 'cmha.sbd' if cmha.fencing.sbd else 'cmha.no_sbd' if cmha.sbd_can_go else none %}
+{% set sbd = 'cmha.sbd' if cmha.fencing.sbd else 'cmha.no_sbd' if cmha.get('sbd_can_go') else none %}
 {% if sbd %}
 
 include:

@@ -30,7 +30,7 @@ FILES = [
 def render(formula, tmp_path):
     """By state file, its states on a host with the modules of a release; or Salt's list of errors."""
 
-    def render(release, host, files):
+    def render(release, host, files, site=SITE):
         command = ["git", "archive", release, "_modules", "_states", "_utils"]
         archive = subprocess.run(command, cwd=formula, capture_output=True, check=False)
         if archive.returncode:
@@ -47,7 +47,7 @@ pillar_roots: {{base: ['{tmp_path}/pillar']}}
 grains: {{os: Debian, os_family: Debian, osmajorrelease: 12, init: systemd}}
 """
         )
-        command = [sys.executable, "-c", RENDER, tmp_path / "minion", json.dumps(SITE), *files]
+        command = [sys.executable, "-c", RENDER, tmp_path / "minion", json.dumps(site), *files]
         return json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
 
     return render
@@ -61,6 +61,12 @@ def test_the_modules_of_the_last_release_render_todays_state_files(render, host)
         if not isinstance(states, dict) or "cmha pillar" in states
     }
     assert not faults, "a state file may use only what that release's mapping has, or a default"
+
+
+def test_a_host_of_the_last_release_is_told_to_sync_before_it_changes_sbd(render):
+    site = {**SITE, "fencing": {"sbd": {"SBD_DEVICE": "/dev/disk/by-id/shared"}}}
+    states = render(releases.LAST, "cms1", ["cmha.sbd"], site)["cmha.sbd"]
+    assert "salt cms1 saltutil.sync_all" in str(states)
 
 
 @pytest.mark.parametrize("release", ["067bcce", "f5937e2a"])
