@@ -53,7 +53,8 @@ class Pair:
 @pytest.fixture(params=[0, 1], ids=["cms", "mgmt"])
 def bare(request, cib_file, salt_modules, site_model):
     recipe = yaml.safe_load(recipes.for_clients("A floating IP"))
-    model = site_model(overlaid(SITE, recipe["cmha"]))["pairs"][request.param]
+    site = {**SITE, "pacemaker": {"properties": {"stonith-enabled": False}}}  # a file has no fencer
+    model = site_model(overlaid(site, recipe["cmha"]))["pairs"][request.param]
     return Pair(cib_file, salt_modules, model)
 
 

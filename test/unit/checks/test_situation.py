@@ -16,7 +16,16 @@ SERVICE = {"resource": "cm", "nodes": [], "seen": [], "since": None}
 REPORT = {
     **{
         key: {}
-        for key in ("silent", "hosts", "hangs", "pacemaker", "unable", "survival", "fitness", "device")
+        for key in (
+            "silent",
+            "hosts",
+            "hangs",
+            "pacemaker",
+            "unable",
+            "survival",
+            "fitness",
+            "device",
+        )
     },
     **{key: [] for key in ("findings", "failures", "leftovers")},
     "maintenance": "off",
