@@ -79,10 +79,15 @@ def of_states(states: Sequence[State], pending: Mapping[str, Any]) -> list[Chang
     """``pending`` is what a reload or a restart applies on this host, see ``reconfigure``. It has the single
     values, so the states that write them are left out."""
     found = list(_of_pending(pending))
+    packages = {
+        name: change
+        for state in states
+        if state.id in _PACKAGE_STATES
+        for name, change in state.changes.items()
+        if name not in pending.get("packages", ())
+    }
     for state in states:
         if state.id in _PACKAGE_STATES:
-            told = pending.get("packages", ())
-            packages = {name: each for name, each in state.changes.items() if name not in told}
             found += _of_packages(packages)
         elif not _is_told(state, pending):
             found.append(_describe(state, states))
@@ -157,7 +162,7 @@ def _of_service(state: State) -> Change | None:
         is_off = state.id.endswith(" not at boot")
         return Change("disable" if is_off else "enable", state.name, " at boot")
     if state.sls == "cmha.start" and state.id.endswith(" runs"):
-        return Change("start", state.name)
+        return Change("start", state.name.removesuffix(".service"))
     return None
 
 
