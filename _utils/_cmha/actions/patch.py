@@ -93,6 +93,7 @@ class _Patch(Stepwise):
         self._watched = 0.0
         # Host and subject of each crash loop that was there before this run, which may cure it
         self._old_loops: set[tuple[str | None, str | None]] = set()
+        self._health = "the pair is good"
         self._masters_host = own_host.find(opts, pair)
 
     def attempt(self) -> Outcome:
@@ -210,7 +211,7 @@ class _Patch(Stepwise):
             return f"cmha.patch has nothing to install{rest}" if rest else "nothing to do"
         if not self.confirm:
             return "nothing was touched; to take these steps, add confirm=True"
-        health = "the crash loop is still reported" if self._old_loops else "the pair is good"
+        health = "the crash loop is still reported" if self._old_loops else self._health
         return f"{health}, and {self.resource} runs on {active}{rest}"
 
     def _refuse_beforehand(self, report: Report, due: list[str]) -> None:
@@ -512,6 +513,8 @@ class _Patch(Stepwise):
         ]
         if faults:
             raise HostError.of(*faults, lead=lead)
+        if report["fencing"].get("is_manual"):  # such a pair is never good
+            self._health = "both hosts are in the cluster"
 
     def _install(self, host: str) -> None:
         self.master.need([host], "cmha_patch.start", self._order())
