@@ -4,6 +4,7 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.host.actions import cluster_stop
 from _cmha.host.corosync import cmha_corosync
 from _cmha.util import namesakes
 
@@ -55,18 +56,21 @@ def reload():
     return cmha_corosync.reload()
 
 
-def stop():
+def stop(force=False):
     """
     Stop Pacemaker and Corosync on this host, and leave their resources running.
 
-    The cluster must be in maintenance mode, because Pacemaker would otherwise stop the resources.
+    The cluster must be in maintenance mode, because Pacemaker would otherwise stop the resources. With
+    SBD and a quorum device, the peer must know of that mode, because it could otherwise start them again.
 
-    Returns ``True``. Raises CommandExecutionError when the cluster isn't in maintenance mode, or a daemon
-    doesn't stop.
+    force
+        Don't check what the peer knows: for the orchestration, which starts the peer's cluster itself.
+
+    Returns ``True``. Raises CommandExecutionError when it refuses, or a daemon doesn't stop.
 
     CLI Example: ``salt cms1 cmha_corosync.stop``
     """
-    return cmha_corosync.stop()
+    return cluster_stop.stop(force)
 
 
 def leave():

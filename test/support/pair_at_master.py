@@ -149,7 +149,7 @@ class Pair:
         self.unfit = {}
         self.fence(host, node)
 
-    def stop(self, host):
+    def stop(self, host, force=False):
         self.running = self.running - {host}
         return True
 

@@ -320,7 +320,7 @@ class _Reconfiguration(Pair):
 
     def _stop(self, hosts, unwritten):
         with self.step(f"stop Pacemaker and Corosync on {' and '.join(hosts)}", hosts):
-            self.master.need(hosts, "cmha_corosync.stop")
+            self.master.need(hosts, "cmha_corosync.stop", force=True)
             # no more than what is stopped may get another version
             self.master.apply(hosts, "cmha.packages")
         self._write(unwritten)

@@ -107,8 +107,7 @@ def advise_on_network(
     if unaware:
         return (
             f"The watchdog still resets a host that loses the network. Bring {' and '.join(unaware)} back "
-            "before any work on the network, and then repeat this command. Until then, don't stop the "
-            "cluster software: a host that has missed the pause starts the service if it finds no peer"
+            "before any work on the network, and then repeat this command"
         )
     return (
         "The watchdog still resets a host that loses the network. Before work on the network, stop the "

@@ -11,6 +11,7 @@ from cmhalab.settings import THIRD
 from day_two import PAGE, SERVER, acted, at_rest, peer, served, status
 from guide import wait_for
 from labs import CMS
+from wording import has_facts
 
 pytestmark = pytest.mark.lab(
     begins="converged cms", cloudera="7", third="yes", domain="example.com"
@@ -114,6 +115,34 @@ def test_the_way_that_pause_names_resets_nobody(lab):
     assert_whole(lab)
     assert [(each.service, each.host) for each in lab.active(began)] == [(SERVER, here)]
     assert list_resets(lab, began) == []
+
+
+@pytest.mark.parametrize("order", ["the standby first", "the active host first"])
+def test_a_paused_cluster_can_be_stopped_host_by_host(lab, order):
+    here = active(lab)
+    assert acted(lab, "pause", "cms")[0] == 0
+    for host in (peer(here), here) if order == "the standby first" else (here, peer(here)):
+        assert lab.on("master", "salt", minion(host), "cmha_corosync.stop").split()[-1] == "True"
+    lab.typed("cmha.recover", "confirm=True")
+    assert acted(lab, "resume", "cms")[:2] == (0, [])
+    assert_whole(lab)
+
+
+def test_the_cluster_isnt_stopped_beside_a_host_that_has_missed_the_pause(lab):
+    """That host would get the third host's vote, and start a second server."""
+    here, began = active(lab), time.monotonic()
+    lab.run("cut", peer(here))
+    watchdogs.wait_for_reset(lab, peer(here), began)
+    at_rest(lab, here, BACK)
+    assert acted(lab, "pause", "cms")[0] == 0
+    said = lab.on("master", "salt", minion(here), "cmha_corosync.stop", check=False)
+    assert has_facts(said, f"nothing was stopped … {minion(peer(here))} … cmha.recover")
+    assert watchdogs.is_armed(lab, here)
+    lab.run("heal", peer(here))
+    wait_for(lab, here, "crm_mon -1 | grep -q 'Online: . cms1.* cms2'", BACK)
+    lab.wait_for_minions(*CMS)
+    assert acted(lab, "resume", "cms")[:2] == (0, [])
+    assert_whole(lab)
 
 
 def test_a_crashed_host_stays_out(lab):
