@@ -39,6 +39,10 @@ RULES = {
     "its firewall's rules": "iptables-save",
     "its firewall's IPv6 rules": "ip6tables-save",
 }
+START_CLUSTER = """set -e
+service corosync start
+! grep -q 'device {' /etc/corosync/corosync.conf || service corosync-qdevice start
+service pacemaker start"""
 UNTIL_STARTED = "until crm_mon -1 2>/dev/null | grep -q Started; do sleep 1; done"
 WITHOUT_COUNTERS = r" | sed -e '/^#/d' -e 's/\[[0-9:]*\]/[0:0]/'"
 MEMBERS = "the members"
@@ -281,7 +285,7 @@ def _wake(lab, snapshot):
         rules = {host: looks[name] for host, looks in saved.items() if looks[name]}
         hosts.on_each(lab, list(rules), save.replace("save", "restore"), stdin=rules)
     running = [host for host, looks in saved.items() if looks[MEMBERS]]
-    hosts.run_on_each(lab, running, "sh", "-c", "service corosync start && service pacemaker start")
+    hosts.run_on_each(lab, running, "sh", "-c", START_CLUSTER)
     minions.wait_for(lab, lab.hosts)
     # a look costs more than this, and the first election of a cluster takes its time
     hosts.on_each(lab, running, "timeout", str(START_TIME), "sh", "-c", UNTIL_STARTED)
