@@ -39,6 +39,8 @@ _ADVICE = re.compile(
     r"|pkill -KILL pacemakerd|salt [\w-]+ cib_disk\.save|service salt-master restart"
     r"|salt-run cmha\.failover \w+(?: site=\w+)? drill=True"
 )
+# After a cut, Salt's own connection can stay dead for minutes
+_SILENT = re.compile(r"(\w+) doesn't answer this master, but .* restart its salt-minion")
 _WAITS = "nothing can fence a host, so the standby waits"
 _RECORDS_OF_DEATHS = ("/var/run/cmha-server/life", "/var/run/cmha-agent/life")
 _NAME = re.compile(r"cluster_name: \w+")
@@ -354,9 +356,19 @@ class Field:
             faults = self._faults()
             if not faults or time.monotonic() > end:
                 return list(dict.fromkeys(done)), faults
-            done += self._recover() or [
-                f"MORE: {each}" for each in self._as_told(faults, unfinished)
-            ]
+            done += (
+                self._restart_silent_minions(faults)
+                or self._recover()
+                or [f"MORE: {each}" for each in self._as_told(faults, unfinished)]
+            )
+
+    def _restart_silent_minions(self, faults):
+        silent = [found[1] for found in map(_SILENT.search, faults) if found]
+        for host in silent:
+            self.try_on(host, "service", "salt-minion", "restart")
+        if silent:
+            self.lab.wait_for_minions(*silent)
+        return [f"restarted salt-minion on {host}" for host in silent]
 
     def _faults(self):
         """A pair without protection is poor at its best, and says why."""
