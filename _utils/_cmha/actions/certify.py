@@ -106,7 +106,7 @@ class _Certification:
 
     def _can_tell(self):
         # preflight gives cmha's modules to a pair's hosts only
-        return bool(self._ask_qnetd("sys.list_functions", "qnetd"))
+        return bool(self._ask_qnetd("sys.list_functions", "cmha_qnetd"))
 
     def _certify(self, host, authority):
         what = f"certify {host} at {self.qnetd}"

@@ -18,7 +18,9 @@ class Device:
         self.modules = ["cmha_qnetd.authority"]
         self.answers = {
             "cmha_qnetd.authority": self.authority,
-            "sys.list_functions": lambda host, module: list(self.modules),
+            "sys.list_functions": lambda host, module: [
+                each for each in self.modules if each.startswith(f"{module}.")
+            ],
             "cmha_qnetd.sign": lambda host, request, cluster: (
                 f"{request} signed for {cluster} by {host}"
             ),
