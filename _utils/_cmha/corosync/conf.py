@@ -52,6 +52,8 @@ _MAY_DIFFER = re.compile(
     r"|totem\.(?:cluster_name|threads|heartbeat_failures_allowed|max_network_delay)"
 )
 
+_DEVICE = ("quorum.device.net.host", "quorum.device.net.port")
+
 _SECRETS = ("totem.key",)
 # In a comment, too
 _KEY = re.compile(r"(?<![\w-])key[ \t]*:[ \t]*\S")
@@ -135,6 +137,9 @@ def way(changes, wanted):
         return RELOAD
     # with multicast and no address of its own, the cluster's name makes the address
     by_name = wanted.get("totem.transport", "udp") == "udp"
+    # two quorum devices at once could give each host a vote
+    if any(changes.get(key, {}).get("old") and key in wanted for key in _DEVICE):
+        return TOGETHER
     harmless = all(_RELOADED.fullmatch(key) or _MAY_DIFFER.fullmatch(key) for key in changes)
     return (
         ONE_BY_ONE if harmless and not (by_name and "totem.cluster_name" in changes) else TOGETHER

@@ -303,6 +303,20 @@ def test_way(conf, changed, wanted, way):
     assert conf.way(changes, wanted) == way
 
 
+@pytest.mark.parametrize(
+    ("old", "new", "way"),
+    [
+        ("192.0.2.30", "192.0.2.31", "together"),
+        (None, "192.0.2.31", "one by one"),
+        ("192.0.2.30", None, "one by one"),
+    ],
+)
+def test_a_pair_never_has_two_quorum_devices(conf, old, new, way):
+    key = "quorum.device.net.host"
+    wanted = {**UDPU, key: new} if new else UDPU
+    assert conf.way({key: {"old": old, "new": new}}, wanted) == way
+
+
 # --- addresses -----------------------------------------------------------------------------------
 
 
