@@ -164,6 +164,16 @@ def test_another_watchdog_than_systemds_is_free(watchdog, kernel):
     assert watchdog.why_unfit(kernel.register("IPMI")) is None
 
 
+def test_cmhas_own_softdog_is_no_watchdog_for_pillar_to_name(watchdog, kernel):
+    """Nothing would load it at the next boot."""
+    link, named = kernel.root / "cmha-softdog", str(kernel.root / "dev/watchdog")
+    watchdog.SOFTDOG, device = str(link), kernel.register(SOFT)
+    assert watchdog.why_unfit(named) is None  # the administrator has loaded it
+    link.symlink_to(device)
+    assert has_facts(watchdog.why_unfit(named), f"{named} … softdog … next boot")
+    assert watchdog.why_unfit(kernel.register(HARDWARE)) is None
+
+
 def test_nobody_holds_dev_null(watchdog, kernel):
     kernel.register(HARDWARE)
     kernel.open("systemd", "watchdog")

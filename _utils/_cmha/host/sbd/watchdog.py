@@ -31,6 +31,12 @@ def why_unfit(device: str) -> str | None:
     """``device`` is pillar's ``SBD_WATCHDOG_DEV``."""
     if device == SOFTDOG:
         return _why_no_softdog()
+    if os.path.realpath(SOFTDOG) in _list_names(device):
+        return Advised(
+            f"{device} is only the softdog that cmha has loaded, so SBD wouldn't start after the next boot",
+            "load the driver of a hardware watchdog and name its device, or remove "
+            "fencing:sbd:SBD_WATCHDOG_DEV",
+        )
     if _is_device(device):
         return _why_taken(device, device)
     if _is_loaded_by_unit():
@@ -95,13 +101,17 @@ def _find_holder(device: str) -> str | None:
     name = os.path.basename(device)
     if not name.startswith("watchdog") or _state(name) == "inactive":
         return None
-    first = {f"{_DEV}/watchdog", f"{_DEV}/watchdog0"}  # two names of one device
-    names = first if device in first else {device}
+    names = _list_names(device)
     for link in glob.iglob(f"{_PROC}/[0-9]*/fd/*"):
         with contextlib.suppress(OSError):
             if os.readlink(link) in names:
                 return processes.read_stat(link.rpartition("/fd/")[0])[0]
     return None
+
+
+def _list_names(device: str) -> set[str]:
+    first = {f"{_DEV}/watchdog", f"{_DEV}/watchdog0"}  # two names of one device
+    return first if device in first else {device}
 
 
 def _state(name: str) -> str | None:
