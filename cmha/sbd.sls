@@ -5,7 +5,7 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
 {% elif cmha.fencing.sbd and 'sbd_files' not in cmha %}{% include 'cmha/outdated.jinja' %}
 {% else %}
-{% set sbd = cmha.fencing.sbd %}
+{% set sbd, agent = cmha.fencing.sbd, cmha.pacemaker.primitives[cmha.resource].agent %}
 
 include:
   - cmha.packages
@@ -47,7 +47,7 @@ cmha {{ path }}:
     - source: salt://cmha/files/sbd/{{ source }}
 {% if '.' in source %}
     - template: jinja
-    - context: {{ data(dict(sbd.unit, daemons=cmha.daemons, iptables=cmha.iptables_commands)) }}
+    - context: {{ data(dict(sbd.unit, agent=agent, daemons=cmha.daemons, iptables=cmha.iptables_commands)) }}
 {% endif %}
     - user: root
     - group: root

@@ -3,6 +3,7 @@ debian-12:
   cmha /etc/systemd/system/cmha-quorum.service:
     file.managed:
       context:
+        agent: lsb:cloudera-scm-server
         daemons: [corosync, pacemaker]
         iptables: [iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null
             || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables
@@ -30,6 +31,7 @@ debian-12:
   cmha /etc/systemd/system/cmha-reset.service:
     file.managed:
       context:
+        agent: lsb:cloudera-scm-server
         daemons: [corosync, pacemaker]
         iptables: [iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null
             || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables
@@ -57,6 +59,7 @@ debian-12:
   cmha /etc/systemd/system/sbd.service.d/cmha.conf:
     file.managed:
       context:
+        agent: lsb:cloudera-scm-server
         daemons: [corosync, pacemaker]
         iptables: [iptables -w -C INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT 2>/dev/null
             || iptables -w -I INPUT -s 192.0.2.11/32 -p udp -m multiport --dports 5405 -j ACCEPT, iptables

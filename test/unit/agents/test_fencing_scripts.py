@@ -34,6 +34,7 @@ STAND_INS = {
             "--history cms1 --verbose") [ ! -e fetched ] || echo "$history" ;;
         esac
     """,
+    "mount": '[ ! -s script ] && echo "$*" >>mounted',
     "ps": "cat uptime",
     "systemctl": "cat phase",
     "sync": "echo cmha-quorum-1/* >>synced",
@@ -122,6 +123,18 @@ def test_a_crash_leaves_no_reason_to_start_again(host):
 def test_a_reset_for_lost_quorum_does(host):
     assert host.watch(WHOLE, ALONE) == ["lost", "running"]
     assert any("lost" in line for line in host.lines("synced"))
+
+
+def test_after_a_reset_the_mounts_are_tried_until_the_network_is_back(host):
+    host.watch(WHOLE, ALONE)
+    (host.root / "script").write_text("no network\n" * 3)
+    assert host.run("sbd/quorum", "mount").returncode == 0
+    assert (host.lines("slept")[-3:], len(host.lines("mounted"))) == (["5"] * 3, 1)
+
+
+def test_that_ends_without_a_start_once_somebody_has_seen_to_the_cluster(host):
+    (host.root / "script").write_text("no network\n" * 3)
+    assert (host.run("sbd/quorum", "mount").returncode, host.lines("mounted")) == (1, [])
 
 
 def test_a_host_that_never_had_quorum_has_lost_none(host):

@@ -90,6 +90,14 @@ def test_what_sbds_unit_brings_along(  # noqa: PLR0917
     assert ("ExecStartPre=/bin/sh /usr/lib/cmha/softdog" in lines) is loads_softdog
 
 
+@pytest.mark.parametrize("agent", ["ocf:cm:server", "lsb:cloudera-scm-server", "systemd:cm"])
+def test_after_a_reset_only_an_agent_that_checks_no_mounts_waits_for_them(formula, agent):
+    template = jinja2.Template((formula / "cmha/files/sbd/cmha-reset.service").read_text())
+    lines = template.render(agent=agent, daemons=["corosync"], iptables=[]).splitlines()
+    waits = "ExecStartPre=/bin/sh /usr/lib/cmha/quorum mount" in lines
+    assert waits is (agent != "ocf:cm:server")
+
+
 def test_a_host_that_was_reset_waits_longer_than_its_peer(mapped):
     pair = mapped(QNETD)
     assert pair["pacemaker"]["properties"][WAIT] == "45s"
