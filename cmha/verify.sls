@@ -11,6 +11,12 @@ cmha quorum device votes:
     - port: {{ data(cmha.device_port) }}
     - timeout: {{ data(cmha.timeouts.online) }}
 {% endif %}
+{# A stopped cluster still counted on SBD, so it was started with it. #}
+{% if cmha.get('sbd_can_go') and not opts.test and not pillar.get('cmha_as_it_is') and salt['service.status']('sbd') %}
+cmha SBD has stopped:
+  test.fail_without_changes:
+    - comment: SBD still runs, and would reset this host if its peer is lost. Run the orchestration again, which restarts the cluster without SBD
+{% endif %}
 cmha {{ cmha.resource }} runs once:
   crm.started:
     - name: {{ data(cmha.resource) }}
