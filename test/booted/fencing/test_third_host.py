@@ -106,7 +106,7 @@ def test_both_hosts_come_back_after_a_long_time_without_a_network(lab):
 def test_the_way_that_pause_names_resets_nobody(lab):
     here, began = active(lab), time.monotonic()
     shown = lab.typed("cmha.pause", "cms", "confirm=True")[1]
-    stop, start = re.search(r"(salt -L .*?stop)\. .*: (salt-run .*)", shown).groups()
+    stop, start = re.search(r"(salt -L .*?stop)\. .*?: (salt-run .*?confirm=True)", shown).groups()
     lab.on("master", "sh", "-c", stop)
     assert [watchdogs.is_armed(lab, host) for host in CMS] == [False, False]
     assert lab.code(here, "sh", "-c", PAGE) == 0
