@@ -29,7 +29,6 @@ from _cmha.checks import server as server_checks
 from _cmha.checks import status_service as cmha_service
 from _cmha.cloudera import database as scm_database
 from _cmha.corosync import quorum_device
-from _cmha.fencing import devices as fence_devices
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import advised, commands
@@ -241,6 +240,11 @@ def _ports(case):
                 )
 
 
+_FOR_SILENT_QNETD = (
+    "check that qnetd in pillar is a minion id, and that this minion answers the master"
+)
+
+
 def _device(case):
     """A new one, that the running pair would get."""
     return _of_silent_device(case, lambda fact: fact.get("device_is_new", True))
@@ -262,7 +266,9 @@ def _of_silent_device(case, is_meant):
             "qdevice-unreachable",
             ERROR,
             f"{host} can't connect to the quorum device {net['host']} ({each['device_silent']})",
-            "check that corosync-qnetd is running on the quorum device, and check the network and the "
+            _FOR_SILENT_QNETD
+            if pair["finds_device"]
+            else "check that corosync-qnetd is running on the quorum device, and check the network and the "
             "firewalls",
             host,
         )
@@ -317,8 +323,10 @@ def _uncertified(case):
             "qdevice-no-certificate",
             ERROR,
             f"{host} has no quorum device certificate for the cluster {pair['cluster_name']}",
-            f"create one with corosync-qdevice-net-certutil (salt {host} state.apply cmha.packages installs "
-            "that tool), or set tls: 'off' in corosync:quorum:device:net",
+            _FOR_SILENT_QNETD
+            if pair["finds_device"]
+            else f"create one with corosync-qdevice-net-certutil (salt {host} state.apply cmha.packages "
+            "installs that tool), or set tls: 'off' in corosync:quorum:device:net",
             host,
         )
         for host, each in facts.items()
@@ -597,10 +605,7 @@ def _policy(case):
 
 def _a_vote_for_nothing(case):
     pair = case.pair
-    goes_on = _policy(case) in ("ignore", "freeze") and not fence_devices.resets_without_quorum(
-        pair
-    )
-    if not quorum_device.declared(pair) or not goes_on:
+    if not quorum_device.declared(pair) or _policy(case) not in ("ignore", "freeze"):
         return []
     if _policy(case) == "freeze" and cib_values.fences(pair["pacemaker"]["properties"]):
         return []  # the host without the vote fences nobody

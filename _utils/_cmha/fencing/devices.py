@@ -4,6 +4,7 @@ Fencing: what one device for each node means in Pacemaker's words, and what a ho
 Pure functions. Sources: ``pacemaker-fenced(7)``, Pacemaker Explained, "Fencing"; the library of fence-agents.
 """
 
+from _cmha.corosync import quorum_device
 from _cmha.fencing import conflicts as cmha_fence_refusals
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import passwords as cmha_fence_passwords
@@ -150,6 +151,24 @@ def refuse_turned_off(pair, path):
         f"declares {what}, but pacemaker:properties:stonith-enabled turns fencing off",
         advice="remove one of the two settings",
     )
+
+
+def refuse_ignored_quorum(pair: dict, at) -> None:
+    """SBD spares a host that has had no quorum since its start, and that host's wait for its peer is only a
+    timer. ``at``: see ``refuse_unused``."""
+    properties = pair["pacemaker"]["properties"]
+    if (
+        cib_values.fences(properties)
+        and resets_without_quorum(pair)
+        and quorum_device.declared(pair)
+        and cib_values.quorum_policy(properties) == "ignore"
+    ):
+        raise SiteError(
+            at("properties", "no-quorum-policy"),
+            "is ignore, but the pair fences by watchdog: a host that starts its cluster while it is cut off "
+            "would start the service a second time",
+            advice="remove this setting",
+        )
 
 
 def refuse_unused(pair, at):

@@ -16,16 +16,17 @@ Layer = Mapping[str, Any]  # of settings, which may not be checked yet
 
 def is_left_to_cmha(declared: Sequence[Layer]) -> bool:
     """``declared``: the layers of pillar."""
-    if devices.with_devices(*declared) or any(map(_has_fencing, declared)):
+    if any(map(_has_fencing, declared)):
+        return False
+    # beside the one line, a wait for the watchdogs is only a setting, as in an export
+    has_one_line = _has_one_line(declared)
+    if devices.with_devices(*(map(_without_properties, declared) if has_one_line else declared)):
         return False
     said = [each for layer in declared if (each := _property(layer, "stonith-enabled")) is not None]
     if not said:
         return True
     # an export of such a pair has the property, and the manual device
     has_manual = any(manual.ID in mapping(_section(each).get("primitives")) for each in declared)
-    has_one_line = any(each.get("qnetd") for each in declared) and not any(
-        map(quorum_device.declared, declared)
-    )
     return (has_manual or has_one_line) and bool(values.is_true(str(said[-1])))
 
 
@@ -40,8 +41,8 @@ def list_defaults(declared: Sequence[Layer], defaults: Layer) -> list[Layer]:
         device = {"model": "net", "net": {"host": minions[-1]}}
         layers.append({"corosync": {"quorum": {"device": device}}})
     sbds = [layer["fencing"]["sbd"] for layer in declared if "sbd" in layer.get("fencing", {})]
-    has_own_wait = any(_property(each, "stonith-watchdog-timeout") is not None for each in declared)
-    if is_left_to_cmha(declared) and not has_own_wait:
+    has_wait = any(_property(each, "stonith-watchdog-timeout") is not None for each in declared)
+    if is_left_to_cmha(declared) and (_has_one_line(declared) or not has_wait):
         sbds = [{}]
         layers.append({"fencing": {"sbd": {}}})
     is_by_watchdog = sbds and not any("SBD_DEVICE" in each for each in sbds)
@@ -49,6 +50,15 @@ def list_defaults(declared: Sequence[Layer], defaults: Layer) -> list[Layer]:
     if is_by_watchdog and not any({"timeout", "sync_timeout"} & each.keys() for each in said):
         layers.append(defaults["with_watchdog"])
     return layers
+
+
+def _has_one_line(declared: Sequence[Layer]) -> bool:
+    has_minion = any(each.get("qnetd") for each in declared)
+    return has_minion and not any(map(quorum_device.declared, declared))
+
+
+def _without_properties(layer: Layer) -> Layer:
+    return {"pacemaker": {**_section(layer), "properties": {}}}
 
 
 def _has_fencing(layer: Layer) -> bool:

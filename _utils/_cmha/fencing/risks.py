@@ -494,7 +494,7 @@ def _watchdog_times(pair, sync_timeout):
                 f"set fencing:sbd:SBD_WATCHDOG_TIMEOUT to {least}, or remove that key",
             ),
         )
-    elif 0 < cib_values.milliseconds(_property(pair, _WATCHDOG)) < wait * 1000:
+    elif _is_wait_too_short(pair, wait):
         yield (
             ("properties", _WATCHDOG),
             Finding(
@@ -503,9 +503,18 @@ def _watchdog_times(pair, sync_timeout):
                 "is too short for a pair with a quorum device: the standby may start the service before "
                 "the watchdog has reset its peer",
                 f"set {wait}s, and stonith-timeout: {wait + cmha_sbd.MORE}s, with "
-                f"SBD_WATCHDOG_TIMEOUT={own} on both hosts",
+                f"SBD_WATCHDOG_TIMEOUT={own} on both hosts; or remove this property",
             ),
         )
+
+
+def _is_wait_too_short(pair, least):
+    """A negative wait stands for twice the watchdog's time, which only the hosts know of an SBD that pillar
+    doesn't set up. Without any wait, something else has to fence."""
+    fencing, wait = pair["fencing"], cib_values.milliseconds(_property(pair, _WATCHDOG))
+    if wait > 0:
+        return wait < least * 1000
+    return bool(fencing["sbd"]) and (has_watchdog(pair) or fencing["is_default"])
 
 
 def has_watchdog(pair):

@@ -120,6 +120,7 @@ def _judge_cib(pair, checked, defaults, at):
     cmha_refusals.alone_at_start(pair, _of_corosync(pair))
     of_fencing = functools.partial(cmha_places.of_fencing, checked, pair["role"], pair["pair"])
     cmha_fencing.refuse_turned_off(pair, of_fencing)
+    cmha_fencing.refuse_ignored_quorum(pair, at)
     own_alert = pair["pacemaker"]["alerts"].get(_ALERT)
     if pair["alerts"] and own_alert:
         cmha_refusals.own_alert(_ALERT, own_alert, defaults["pacemaker"]["alerts"][_ALERT], at)

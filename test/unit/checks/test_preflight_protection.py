@@ -56,7 +56,6 @@ def test_with_it_there_is_no_warning(judge):
 @pytest.mark.parametrize(
     ("settings", "policy", "is_warned"),
     [
-        (QNETD, "ignore", False),  # the watchdog resets under any policy
         (QNETD, "freeze", False),
         ({**QNETD, "fencing": IPMI}, "ignore", True),
         ({**QNETD, "fencing": IPMI}, "freeze", False),

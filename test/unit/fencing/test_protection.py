@@ -187,8 +187,8 @@ def test_a_third_host_does_not_overrule_the_guides_settings(pairs):
     assert protection_of(cms) == {**UNPROTECTED, "no-quorum-policy": "stop", "quorum": VOTER}
 
 
-def test_a_third_host_without_the_watchdogs_leaves_manual_fencing(cms):
-    pair = cms(QNETD, properties({WAIT: 0}))
+def test_a_quorum_device_without_the_watchdogs_leaves_manual_fencing(cms):
+    pair = cms(QNETD, device(net={"host": "third"}), properties({WAIT: 0}))
     assert protection_of(pair) == {**MANUAL, "no-quorum-policy": "stop", WAIT: "0", "quorum": VOTER}
 
 
@@ -295,8 +295,27 @@ def test_a_shorter_wait_in_pillar_is_an_error_whose_advice_works(cms, said, leas
     assert findings(least) == []
 
 
-def test_a_wait_in_pillar_leaves_sbd_to_the_administrator(cms):
-    pair = cms(QNETD, properties({WAIT: "75s", LIMIT: "85s"}))
+@pytest.mark.parametrize("wait", ["45s", "50s"])
+def test_the_one_line_keeps_its_sbd_beside_a_wait_as_an_export_has_it(cms, wait):
+    pair = cms(QNETD, properties({"stonith-enabled": True, WAIT: wait}))
+    assert (protection_of(pair), pair["fencing"]["doubts"]) == ({**WATCHDOGS, WAIT: wait}, [])
+
+
+@pytest.mark.parametrize("wait", [0, -1])
+def test_a_wait_that_is_none_or_left_to_pacemaker_is_an_error(cms, wait):
+    (found,) = cms(QNETD, properties({WAIT: wait}))["fencing"]["findings"]["doubts"]
+    assert (found["code"], found["severity"]) == ("watchdog-timeout-too-short", "error")
+
+
+@pytest.mark.parametrize("own", [[], [device(), properties({WAIT: "75s", LIMIT: "85s"})]])
+def test_watchdogs_dont_go_with_an_ignored_quorum(cms, own):
+    """A pillar that cmha.adopt has printed has that property."""
+    with pytest.raises(SiteError, match="no-quorum-policy.* second time"):
+        cms(QNETD, *own, properties({"no-quorum-policy": "ignore"}))
+
+
+def test_a_wait_beside_a_declared_device_leaves_sbd_to_the_administrator(cms):
+    pair = cms(QNETD, device(net={"host": "third"}), properties({WAIT: "75s", LIMIT: "85s"}))
     assert protection_of(pair) == {
         **WATCHDOGS,
         WAIT: "75s",
