@@ -50,6 +50,7 @@ HOLDS = (1, 5, 20, 45)  # for which a fault lasts that is mended
 # The same for one that parts the hosts. Under the guide's settings, a second service takes about 15 s. With
 # qnetd, a host is back before its reset, between that and the standby's start at 57 s, or after both.
 PARTINGS = (15, 35, 50, 75, 90, 120)
+_PARTING = (Kind.NETWORK, Kind.FREEZE, Kind.THIRD_HOST)
 # Whatever goes wrong in a round is that round's, and the last line is printed
 BROKEN = (Exception, pytest.fail.Exception)
 _CHOICES = {"PAIR": PAIRS, "PROTECTION": PROTECTIONS, "HIGHSTATES": ("0", "1"), "LINKS": ("1", "2")}
@@ -180,7 +181,7 @@ def _campaign(field, words, rounds):
         for number in range(1, total + 1):
             fault, which = next(drawn)
             holds = chance.choice(_holds_of(fault))
-            done = _round(field, fault, which, int(words["HOLD"] or holds))
+            done = _round(field, fault, which, int(words["HOLD"] or holds), number == total)
             rounds.append(done)
             print(table.line(f"{number}/{total}", done), flush=True)
             if done.short:
@@ -198,15 +199,15 @@ def _campaign(field, words, rounds):
 
 
 def _holds_of(fault):
-    return PARTINGS if fault.kind in (Kind.NETWORK, Kind.FREEZE, Kind.THIRD_HOST) else HOLDS
+    return PARTINGS if fault.kind in _PARTING else HOLDS
 
 
-def _round(field, fault, which, holds):
+def _round(field, fault, which, holds, is_last=True):
     name = _name(fault, which)
     seen, by_hand, client = record.NOTHING, [], {}
     try:
         with field.client() as client:
-            seen, by_hand, short = _struck(field, fault, which, holds)
+            seen, by_hand, short = _struck(field, fault, which, holds, is_last)
     except BROKEN as error:
         short = [f"{type(error).__name__}: {error}"]
     short += field.highstates.broken()
@@ -219,7 +220,7 @@ def _round(field, fault, which, holds):
     return table.Round(name, *seen, waited, bool(by_hand), short)
 
 
-def _struck(field, fault, which, holds):
+def _struck(field, fault, which, holds, is_last):
     """What was seen from the fault until all was well again, what was done by hand, and what isn't well."""
     field.begin()
     host = field.active if which == "active" else field.peer(field.active)
@@ -233,7 +234,10 @@ def _struck(field, fault, which, holds):
             again, short = field.bring_back(BY_HAND)
             by_hand += again
     ended = time.monotonic()
-    short = undone + (short or _differs(field))
+    # This costs more than the rest of a round. What a cut may have changed is still there after a later one.
+    if not short and (is_last or fault.kind not in _PARTING):
+        short = _differs(field)
+    short = undone + short
     if resets := field.resets():
         print(f"    {'; '.join(resets)}")
     return record.seen(field.intervals(), field.cut_times(), field.began, ended), by_hand, short
