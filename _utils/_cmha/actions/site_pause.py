@@ -51,6 +51,8 @@ def resume(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
             first = run(
                 pair_pause.resume, pairs[0], with_site=True, **{**options, "confirm": False}
             )
+            if not first["steps"] and not first["error"]:
+                break  # no server is about to start, so the pair's own turn can name all causes
             return _refuse(site, pairs, first, {pair["pair"]: checked})
     earlier: list[Outcome] = []
 

@@ -123,3 +123,12 @@ def test_a_patch_that_was_interrupted_in_its_last_step_is_closed_by_its_repetiti
     more = {"protection": Protection.QNETD, "is_careful": True, "reads_from_top": True}
     told, _ = walk("patch", interrupted, crash, on_second=("cms",), **more)
     assert "east cms: nothing to do" in told
+
+
+def test_a_refused_resume_of_mgmt_also_names_a_server_that_no_resume_will_start():
+    failing = Mishap("each start fails on {host} and its peer", 2, "cms1")
+    lost_file = Mishap("{host} loses a file that the service needs", 3, "mgmt1")
+    told, serving = walk("backup", failing, lost_file, is_careful=True)
+    (refusal, *_) = (line for line in told.splitlines() if "host.key is missing" in line)
+    assert "Server (cloudera-scm-server) is down" in refusal
+    assert serving == ("cms1", "mgmt1")
