@@ -132,3 +132,11 @@ def test_a_refused_resume_of_mgmt_also_names_a_server_that_no_resume_will_start(
     (refusal, *_) = (line for line in told.splitlines() if "host.key is missing" in line)
     assert "Server (cloudera-scm-server) is down" in refusal
     assert serving == ("cms1", "mgmt1")
+
+
+def test_a_host_that_is_reset_for_its_peers_crash_may_lose_the_service():
+    happening = Mishap("the third host crashes", 1), Mishap(CRASHES, 1, "cms1")
+    more = {"protection": Protection.QNETD, "on_second": ("cms",), "is_careful": True}
+    told, serving = walk("leave and rejoin", *happening, pair="mgmt", **more)
+    assert "east cms is poor: cloudera-scm-server runs on cms1" in told
+    assert serving == ("cms1", "mgmt1")

@@ -177,9 +177,9 @@ class Walk:
     def _work_on_network(self, what):
         """A mishap may have started a cluster, begun a reset, or made the screen advise against this."""
         self.told.append(f"# {what}")
-        before = self.ground.count_resets()
+        before = self.ground.list_resets()
         self.ground.cut_network()
-        if self.ground.count_resets() > before and not self._is_pause_disturbed:
+        if self.ground.list_resets() != before and not self._is_pause_disturbed:
             self.judge.object(Demand.NO_RESET, what)
 
     def _get_through(self, command):

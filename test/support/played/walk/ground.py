@@ -124,5 +124,6 @@ class WholeGround(Ground, Protocol):
 
     def start_third_host(self): ...
 
-    def count_resets(self) -> int:
-        """By watchdogs."""
+    def list_resets(self) -> list:
+        """The hosts that their watchdogs have reset, once for each time."""
+        return []

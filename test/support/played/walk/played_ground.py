@@ -262,8 +262,9 @@ class PlayedGround:
     def start_third_host(self):
         self._world.absences.remove("crash")
 
-    def count_resets(self):
-        return sum(len(each.watchdogs.resets) for each in self._pairs if each.watchdogs)
+    def list_resets(self):
+        guarded = (each.watchdogs for each in self._pairs if each.watchdogs)
+        return [host.name for watchdogs in guarded for host in watchdogs.resets]
 
     def damage(self, host, damage):
         self._world.find(host)[1].flaws.add(_FLAWS[damage])

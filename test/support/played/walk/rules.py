@@ -65,7 +65,7 @@ class Judge:
         self._story, self._ground, self.broken = story, ground, {}
         # By pair: how often it had been started when its pause stopped it; where the screens have it
         self._stopped, self._homes, self._commands = {}, story.active, Counter()
-        self._screens, self._has_drilled = [], False
+        self._screens, self._has_drilled, self._resets = [], False, Counter()
 
     def object(self, demand, evidence):
         self.broken.setdefault(demand, evidence)
@@ -77,6 +77,10 @@ class Judge:
             self._homes[pair] = None if self._homes[pair] == host else self._homes[pair]
 
     def before_command(self):
+        resets = Counter(self._ground.list_resets())
+        for host in resets - self._resets:
+            self.note_trouble(host)
+        self._resets = resets
         self._judge_pauses()
 
     def after_command(self, advice, screen):
