@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
@@ -35,9 +36,10 @@ def recall(opts: Opts, site: str, pair: dict[str, Any]) -> Known:
     )
 
 
-def ask_for_word(site: str, hosts: list[str]) -> str:
+def ask_for_word(site: str, hosts: list[str], use: Sequence[str] = ()) -> str:
     have = f"{' and '.join(hosts)} {'have' if len(hosts) > 1 else 'has'}"
-    command = f"{commands.recover(site)} is_off={','.join(hosts)} confirm=True"
+    used = f" use={','.join(use)}" if use else ""
+    command = f"{commands.recover(site)} is_off={','.join(hosts)}{used} confirm=True"
     return f"if you have verified that {have} no power, run: {command}"
 
 

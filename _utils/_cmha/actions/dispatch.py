@@ -213,10 +213,15 @@ def run_recovery(
     done = _at_sites(opts, "recover", found, work, _ALL_AT_ONCE if confirm else None, errors)
     findings = errors + [finding for outcome in _outcomes(done) for finding in outcome["findings"]]
     is_done = bool(done) and not errors and all(each["is_done"] for each in _outcomes(done))
+
+    def list_used(site: str) -> list[str]:
+        nodes = [node for each in found[site] for node in each["nodes"]]
+        return [word for word in words["use"] if arguments.nodes(word, nodes)]
+
     then = {
         site: line
         for site, pairs in done.items()
-        if (line := recover.what_next(site, pairs, confirm))
+        if (line := recover.what_next(site, pairs, confirm, list_used(site)))
     }
     return reports.make(
         "recover",

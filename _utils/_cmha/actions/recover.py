@@ -56,9 +56,10 @@ def recover(
     return {action.pair["pair"]: action.outcome(confirm) for action in actions}
 
 
-def what_next(site: str, pairs: dict[str, Outcome], confirm: bool) -> str | None:
+def what_next(site: str, pairs: dict[str, Outcome], confirm: bool, use: list[str]) -> str | None:
+    """``use``: the nodes of this site that the command has named so."""
     if unknown := [each["needs_off"] for each in pairs.values() if each["needs_off"]]:
-        return advice.ask_for_word(site, unknown)
+        return advice.ask_for_word(site, unknown, use)
     is_listed = not confirm and any(each["steps"] for each in pairs.values())
     return "to take these steps, add confirm=True; nothing was touched" if is_listed else None
 

@@ -161,6 +161,9 @@ class BootedGround:
         codes = {it: self._lab.code("master", "sh", "-c", said.format(it)) for it in HOSTS["cms"]}
         return [host for host, code in codes.items() if code == 0]
 
+    def list_resets(self):
+        return []  # these hosts have no watchdogs
+
     def list_warnings(self):
         reports = self._lab.runner("cmha.status")[1]["sites"][self.site].values()
         warnings = (each.get("warnings", {}).get("findings", ()) for each in reports)

@@ -157,7 +157,7 @@ class Stage:
             done = recover.recover(self.opts, SITE, self.outlines, confirm, is_off=is_off, use=use)
         except HostError as error:
             return Recovered(1, [], None, str(error), {})
-        then = recover.what_next(SITE, done, confirm)
+        then = recover.what_next(SITE, done, confirm, list(use))
         told = [
             str(line)
             for each in done.values()

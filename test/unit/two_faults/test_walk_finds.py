@@ -140,3 +140,11 @@ def test_a_host_that_is_reset_for_its_peers_crash_may_lose_the_service():
     told, serving = walk("leave and rejoin", *happening, pair="mgmt", **more)
     assert "east cms is poor: cloudera-scm-server runs on cms1" in told
     assert serving == ("cms1", "mgmt1")
+
+
+def test_the_question_whether_a_host_is_off_keeps_the_host_to_use():
+    more = {"on_second": ("cms",), "is_careful": True}
+    told, serving = walk("leave and rejoin", Mishap(DIES, 2, "cms1"), **more)
+    asked = re.findall(r"has no power, run: (.*)", told)
+    assert set(asked) == {"salt-run cmha.recover site=east is_off=cms1 use=cms2 confirm=True"}
+    assert serving == ("cms2", "mgmt1")

@@ -158,6 +158,10 @@ class Walk:
         self._ask_status()
         if advice := next((it for it in self._list_new() if it.function == "recover"), None):
             self._follow(advice)
+            if (
+                self._list_new()
+            ):  # the work goes on instead, so it is no circle to come back to this
+                self._tried.discard((self._describe_state(), advice))
 
     def _work(self, work, is_forgotten):
         host = work.host and work.host.format(**self._words)

@@ -76,6 +76,9 @@ class Ground(Protocol):
     def list_old_servers(self) -> list[str]:
         """The hosts on which an old server was started on an upgraded database."""
 
+    def list_resets(self) -> list[str]:
+        """The hosts that their watchdogs have reset, once for each time."""
+
     def list_warnings(self) -> list[str]:
         """The codes of status's warnings."""
 
@@ -123,7 +126,3 @@ class WholeGround(Ground, Protocol):
         """It stays off until ``start_third_host``."""
 
     def start_third_host(self): ...
-
-    def list_resets(self) -> list:
-        """The hosts that their watchdogs have reset, once for each time."""
-        return []
