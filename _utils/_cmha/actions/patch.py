@@ -115,6 +115,9 @@ class _Patch(Stepwise):
                 error = error.retold(
                     f"{error}. Fix the cause, then verify the fix with a drill: {drill}"
                 )
+            elif now and now["health"] == "bad" and not now["paused"]:
+                recover = commands.recover(self.site)
+                error = error.retold(f"{error}. First bring the service back: {recover}")
             error = error.retold(f"{error}. To continue: {self._command()}")
         return {"next": None, "steps": self.steps, **error.to_report()}
 

@@ -148,3 +148,18 @@ def test_the_question_whether_a_host_is_off_keeps_the_host_to_use():
     asked = re.findall(r"has no power, run: (.*)", told)
     assert set(asked) == {"salt-run cmha.recover site=east is_off=cms1 use=cms2 confirm=True"}
     assert serving == ("cms2", "mgmt1")
+
+
+def test_a_patch_that_has_left_the_service_down_advises_recover_first():
+    failing = Mishap("each start fails on {host} and its peer", 0, "cms1")
+    reset = Mishap("the settings are reset on {host}", 0, "mgmt1")
+    told, serving = walk("patch", failing, reset, is_careful=True)
+    assert "First bring the service back: salt-run cmha.recover site=east. To continue" in told
+    assert len(serving) == 2
+
+
+def test_a_sole_host_is_resumed_once_the_third_host_has_restarted():
+    happening = Mishap(DIES, 1, "cms2"), Mishap("the third host restarts", 1)
+    told, serving = walk("upgrade", *happening, protection=Protection.QNETD)
+    assert "the quorum device doesn't vote; bring back either of them" in told
+    assert serving == ("cms1", "mgmt1")

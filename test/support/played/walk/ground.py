@@ -42,6 +42,8 @@ class Truth(NamedTuple):
         Each process of the service since the story began.
     detail
         All else that a command can change, in any form that can be compared.
+    is_vote_due
+        One host is on, and waits for the vote of a third host that is restarting.
     """
 
     on: tuple
@@ -51,6 +53,7 @@ class Truth(NamedTuple):
     starts: tuple
     is_paused: bool
     detail: object
+    is_vote_due: bool = False
 
 
 class Ground(Protocol):

@@ -300,4 +300,5 @@ def _find_truth(pair, is_patch_open):
         starts=tuple(each.host for each in pair.starts if not each.is_restart),
         is_paused=any(each.maintenance for each in deciding),
         detail=detail,
+        is_vote_due="restart" in pair.site.absences and sum(it.is_on for it in pair.hosts) == 1,
     )

@@ -141,6 +141,12 @@ def find_wait(screen):
     return next((line.strip() for line in screen.lines if _WAIT.search(line)), None)
 
 
+def list_not_started(screen):
+    """The pairs, with their site, that a patch has left alone after another one has failed."""
+    lines = (line for line in screen.lines if line.startswith("not started: "))
+    return [place for line in lines for place in re.findall(r"\w+ (?:cms|mgmt)\b", line)]
+
+
 def find_refusal(screen):
     """The line that refuses the command, or ``None``."""
     refusals = (line for line in screen.lines if re.search(r"(?<!connection )refused[,:]", line))

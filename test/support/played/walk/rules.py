@@ -102,6 +102,8 @@ class Judge:
     def count(self, advice, truth):
         """An advised command, after the procedure. ``truth`` is from before it."""
         for pair in could_serve(truth):
+            if truth[pair].is_vote_due or truth["cms"].is_vote_due:
+                continue  # no command can help yet
             if advice.concerns(pair) and not truth[pair].serving:
                 self._commands[pair] += 1
                 if self._commands[pair] > MOST_COMMANDS:
@@ -115,7 +117,10 @@ class Judge:
             for pair, its in self._ground.look().items()
             if advice.function != "patch" or f" {pair}: " in (planned or "")
         )
-        if planned and (has_acted or not confirmed):
+        is_reached = not any(
+            f"{place}: refused" in (planned or "") for place in reading.list_not_started(run)
+        )
+        if planned and (has_acted or (is_reached and not confirmed)):
             self.object(Demand.PLAN, f"{advice.function} acts, after a plan that said: {planned}")
         elif confirmed and not plan.code:
             self.object(Demand.PLAN, f"only the confirmed {advice.function} says: {confirmed}")
