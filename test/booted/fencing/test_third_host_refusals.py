@@ -13,8 +13,15 @@ CLOSED = ("INPUT", "-p", "tcp", "--dport", "5403", "-j", "REJECT")
 @pytest.fixture(scope="module")
 def lab(ready):
     with booted(own_name("refuse"), LAB_CM="7", LAB_THIRD="yes") as lab:
-        lab.write_pillar(states.pair_alone(examples.in_the_lab("smallest"), "cms"), CMS)
+        declare_alone(lab, "cms")
         yield lab
+
+
+def declare_alone(lab, pair):
+    """The other pair's hosts get no pillar. Both clusters are called cmf."""
+    lab.write("master", "/srv/pillar/top.sls", f"base: {{'{pair}*': [cmha]}}")
+    site = states.pair_alone(examples.in_the_lab("smallest"), pair)
+    lab.write_pillar(site.replace("cluster_name: mgmt", "cluster_name: cmf"), [*CMS, *MGMT])
 
 
 def refusal(lab):
@@ -43,10 +50,7 @@ def test_a_new_pair_that_cannot_reach_the_third_host_is_not_built(lab):
 def test_a_namesake_at_the_third_host_is_refused(lab):
     """Another master's site has it, which this master's pillar doesn't show."""
     orchestrated(lab)
-    other = states.pair_alone(examples.in_the_lab("smallest"), "mgmt")
-    lab.write_pillar(other.replace("cluster_name: mgmt", "cluster_name: cmf"), [*CMS, *MGMT])
-    lab.write("master", "/srv/pillar/top.sls", "base: {'mgmt*': [cmha]}")
-    lab.salt(CMS, "saltutil.refresh_pillar", "wait=True")
+    declare_alone(lab, "mgmt")
     (found,) = refusal(lab)
     assert found["code"] == "cluster-name-taken"
     assert "192.0.2.11 and 192.0.2.12" in found["text"]
