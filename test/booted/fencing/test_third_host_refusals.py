@@ -6,6 +6,7 @@ from cmhalab import examples, states
 from cmhalab.settings import THIRD
 from day_two import orchestrated
 from labs import CMS, MGMT, booted, own_name
+from wording import has_facts
 
 CLOSED = ("INPUT", "-p", "tcp", "--dport", "5403", "-j", "REJECT")
 
@@ -43,7 +44,9 @@ def test_a_new_pair_that_cannot_reach_the_third_host_is_not_built(lab):
     lab.on(THIRD, "iptables", "-I", *CLOSED)
     found = refusal(lab)
     lab.on(THIRD, "iptables", "-D", *CLOSED)
-    assert {each["code"] for each in found} == {"qdevice-unreachable"}
+    assert [each["host"] for each in found] == CMS
+    cause = "can't connect to the quorum device … 5403 … Connection refused … firewall"
+    assert all(has_facts(each["text"], cause) for each in found)
     assert [lab.code(host, "pidof", "pacemakerd") for host in CMS] == [1, 1]
 
 
