@@ -26,7 +26,7 @@ cmha cluster is stopped before:
       - service: cmha no healer
 {% endif %}
 {% if cmha.get('guard_files') %}
-      - service: cmha no start guard
+      - file: cmha no start guard
 {% endif %}
 {% if cmha.get('hold_files') %}
       - file: cmha no report of a stop by hand

@@ -475,3 +475,15 @@ def test_how_sbd_is_set_up(minion, case):
     if os.environ.get("CMHA_GOLDEN") == "write":
         golden.write_text(as_text(found))
     assert as_text(found) == golden.read_text(), f"when that is meant: {WRITE_GOLDEN} -k sbd"
+
+
+def test_the_requisites_of_clean_name_states_that_a_guarded_host_has(minion, monkeypatch):
+    modules, is_there = minion(reports("debian-12")[0]), os.path.lexists
+    monkeypatch.setattr(os.path, "lexists", lambda path: "cmha" in str(path) or is_there(path))
+    files = show(modules, SITE, ["cmha.clean"])
+    states = {name: state for each in files.values() for name, state in each.items()}
+    (first,) = states["cmha cluster is stopped before"].values()
+    named = [each for item in first["require_in"] for each in item.items() if each[0] != "sls"]
+    assert "cmha no start guard" in [name for _, name in named]
+    there = {(function.partition(".")[0], name) for name in states for function in states[name]}
+    assert set(named) - there == set()
