@@ -8,7 +8,29 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.cib import dependencies
 from _cmha.host.cloudera import cmha_needs
+from _cmha.host.system import start_guard
+
+
+def mounts(cmha: dict[str, Any]) -> list[str]:
+    """
+    The lines of a systemd unit that keep the service from starting without its mounts; none without systemd.
+
+    cmha
+        What ``cmha.mapped`` returns.
+
+    CLI Example: none; ``cmha.clean`` calls it.
+    """
+    if not start_guard.is_possible():
+        return []
+    of_fstab = cmha_needs.list_mount_points(cmha["role"], cmha.get("shared_directories") or ())
+    of_cluster = dependencies.list_mounts(list(cmha["pacemaker"]["primitives"].values()))
+    # systemd mustn't mount a disk that the other host may have
+    return [
+        *(f'RequiresMountsFor="{point}"'.replace("%", "%%") for point in of_fstab),
+        *(f"AssertPathIsMountPoint={point}".replace("%", "%%") for point in of_cluster),
+    ]
 
 
 def java(home: str) -> dict[str, str | None] | None:

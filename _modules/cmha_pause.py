@@ -8,7 +8,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.actions import cmha_pause, first_start, preferred_start, service_holder
+from _cmha.host.actions import cmha_pause, first_start
 
 
 def begin(mark: str) -> bool:
@@ -18,7 +18,7 @@ def begin(mark: str) -> bool:
 
     mark
         See ``pause_mark.encode``. On a pair with the start guard, the node where Pacemaker has the service
-        becomes its holder, see ``holder.put``.
+        becomes its holder, see ``holder.put``. A pause that is in force only gets this mark's stop.
 
     Returns ``True``. Raises ``CommandExecutionError``.
 
@@ -27,36 +27,28 @@ def begin(mark: str) -> bool:
     return cmha_pause.begin(mark)
 
 
-def end() -> bool:
+def is_saved() -> bool:
     """
-    Leave maintenance mode, whoever has entered it, and remove cmha's marks.
+    Whether Pacemaker has saved its configuration, and so a pause, on this host's disk. It is asked to try
+    again if it hasn't.
+
+    CLI Example: ``salt cms1 cmha_pause.is_saved``
+    """
+    return cmha_pause.is_saved()
+
+
+def end(stop: str | None = None) -> bool:
+    """
+    Leave maintenance mode, whoever has entered it, and remove cmha's marks and a stop by hand.
+
+    stop
+        As ``read_notes`` has returned it. If another pause has stopped the service since, this one fails.
 
     Returns whether there was a mark of a pause. Raises ``CommandExecutionError``.
 
     CLI Example: none; ``salt-run cmha.resume`` is what a person types.
     """
-    return cmha_pause.end()
-
-
-def end_and_start(resource: str, node: str, timeout: int, probes: bool = False) -> bool:
-    """
-    As ``end``, for a stopped service. Until Pacemaker has started it, a constraint prefers a node by the
-    service's stickiness. The constraint is removed also if nobody waits for this job any more.
-
-    resource
-        The pair's.
-    node
-        Where the service was.
-    timeout
-        The most seconds for which the constraint stays.
-    probes
-        Begin with what ``probe`` does.
-
-    Returns whether there was a mark of a pause. Raises ``CommandExecutionError``.
-
-    CLI Example: none; ``salt-run cmha.resume`` is what a person types.
-    """
-    return preferred_start.end_pause(resource, node, timeout, probes)
+    return cmha_pause.end(stop)
 
 
 def stop(resource: str, service: str, role: str) -> bool:
@@ -79,7 +71,8 @@ def read_notes() -> dict[str, Any]:
     What the mark of the pause tells a resume.
 
     Returns a mapping: ``holder``, a node or ``None``; ``versions``, by node Cloudera's version at the pause;
-    ``has_changed``, see ``note_change``. Without a mark, all of them are empty.
+    ``has_changed``, see ``note_change``; ``stop`` and ``differed``, see ``pause_mark``. Without a mark, all
+    of them are empty.
 
     CLI Example: ``salt cms1 cmha_pause.read_notes``
     """
@@ -115,18 +108,35 @@ def note_off(node: str) -> bool:
     return cmha_pause.note_off(node)
 
 
-def start_server(resource: str, service: str) -> bool:
+def start(resource: str, service: str, role: str, stop: str) -> bool:
     """
-    Start the server on this host, past Pacemaker, unless it runs. Doesn't wait until it answers.
+    Make this node the holder, and start the service here, past Pacemaker, after the resources that it needs.
+    Doesn't wait until it answers.
 
-    resource, service
+    resource, service, role
         The pair's.
+    stop
+        See ``end``.
 
     Returns whether it had to be started. Raises ``CommandExecutionError``.
 
     CLI Example: none; ``salt-run cmha.resume`` is what a person types.
     """
-    return first_start.start(resource, service)
+    return first_start.start(resource, service, role, stop)
+
+
+def stop_dependencies(resource: str) -> bool:
+    """
+    Stop, past Pacemaker, the resources on this host that the service needs on the other one.
+
+    resource
+        The pair's.
+
+    Returns ``True``. Raises ``CommandExecutionError``.
+
+    CLI Example: none; ``salt-run cmha.resume`` is what a person types.
+    """
+    return first_start.stop_dependencies(resource)
 
 
 def look_at_server(resource: str, service: str, port: int | None) -> dict[str, Any]:
@@ -142,18 +152,6 @@ def look_at_server(resource: str, service: str, port: int | None) -> dict[str, A
     CLI Example: ``salt cms1 cmha_pause.look_at_server cloudera-scm-server cloudera-scm-server 7180``
     """
     return first_start.look(resource, service, port)
-
-
-def release() -> bool:
-    """
-    Tell the start guard of a host that is out of its cluster that the host holds the service no more. Its
-    saved CIB keeps the mark of a pause or an orchestration that its peer ends.
-
-    Returns whether the host is out of its cluster.
-
-    CLI Example: ``salt cms1 cmha_pause.release``
-    """
-    return service_holder.release()
 
 
 def probe(resource: str) -> bool:

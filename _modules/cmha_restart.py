@@ -7,6 +7,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.actions import cmha_restart
+from _cmha.host.system import start_guard
 
 
 def effects(resource: str) -> list[dict[str, str]]:
@@ -39,3 +40,30 @@ def restart(resource: str, timeout: int = 600) -> bool:
     CLI Example: none; use ``salt-run cmha.restart``.
     """
     return cmha_restart.restart(resource, timeout)
+
+
+def end_stop(resource: str) -> bool:
+    """
+    End a stop by hand of a service that Pacemaker has on no host, and have Pacemaker start it.
+
+    resource
+        The pair's.
+
+    Returns ``True``. Raises ``CommandExecutionError``.
+
+    CLI Example: none; use ``salt-run cmha.restart``.
+    """
+    return cmha_restart.end_stop(resource)
+
+
+def force_next_start() -> bool:
+    """
+    Have the start guard allow Pacemaker's next start on this host, in spite of a stop by hand and of whatever
+    differs from the service's last start.
+
+    Returns ``True``. Raises ``CommandExecutionError``.
+
+    CLI Example: none; it is a part of ``force=True``.
+    """
+    start_guard.prepare_start(force=True)
+    return True

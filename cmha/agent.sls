@@ -13,10 +13,6 @@ cmha ocf agent:
     - template: jinja
     - context:
         service: {{ data(cmha.service) }}
-{% if cmha.get('hold') %}
-        resource: {{ data(cmha.resource) }}
-        pause_command: {{ data(cmha.hold.pause_command) }}
-{% endif %}
 {% if cmha.get('shared_directories') %}
         further_directories: {{ data(cmha.shared_directories) }}
 {% endif %}

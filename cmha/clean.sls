@@ -4,7 +4,7 @@
 # on the host that keeps it (pillar cmha_clean:keep), and on no other.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% elif 'cmha_pause.is_saved' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% else %}
 
 include:
@@ -83,6 +83,23 @@ cmha no {{ daemon }} at boot:
     - require_in:
       - sls: cmha.no_boot
 {% endfor %}
+{% set mounts = salt['cmha_needs.mounts'](cmha) %}
+{% if mounts %}
+# Without its mount, a directory is empty and local, and the service would start on it.
+cmha {{ cmha.service }} needs its mounts:
+  file.managed:
+    - name: {{ data('/etc/systemd/system/' ~ cmha.service ~ '.service.d/cmha-mounts.conf') }}
+    - contents: {{ data(['# Written by Salt (cmha.clean)', '[Unit]'] + mounts) }}
+    - mode: '0644'
+    - dir_mode: '0755'
+    - makedirs: true
+    - require:
+      - cmha_corosync: cmha cluster is stopped before
+  cmd.run:
+    - name: systemctl daemon-reload
+    - onchanges:
+      - file: cmha {{ cmha.service }} needs its mounts
+{% endif %}
 {% for service in [cmha.service] + cmha.get('supervisors', []) %}
 cmha {{ service }} at boot:
 {% if salt['pillar.get']('cmha_clean:keep') == cmha.node.id %}

@@ -1,5 +1,5 @@
 #!jinja|yaml
-# No step of the guide: start_guard. The guard allows every start until the CIB has its tag.
+# No step of the guide: start_guard. The CIB's tags say which of its rules count.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% elif cmha.guard %}
 
@@ -37,7 +37,7 @@ cmha {{ path }}:
       - cmd: cmha systemd knows the start guard
 {% endfor %}
 {% for path in cmha.guard.outdated_files %}
-# Its unit is no longer the pair's.
+# Its unit is no longer the pair's, or cmha.clean has left it.
 cmha no {{ path }}:
   file.absent:
     - name: {{ data(path) }}
@@ -47,4 +47,12 @@ cmha no {{ path }}:
 cmha systemd knows the start guard:
   cmd.run:
     - name: systemctl daemon-reload
+{% if cmha.guard.import_stop %}
+
+cmha stop by hand is in the record:
+  cmd.run:
+    - name: {{ data(cmha.guard.import_stop) }}
+    - require:
+      - file: cmha start guard
+{% endif %}
 {% endif %}

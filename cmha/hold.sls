@@ -1,5 +1,5 @@
 #!jinja|yaml
-# No step of the guide: stop_by_hand. systemd tells the resource agent of each stop, and the CIB says whether it holds.
+# No step of the guide: stop_by_hand. systemd tells the start guard of each stop, and the CIB says whether it holds.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% elif cmha.get('hold') %}
 {% for path, source in cmha.hold.unit_files.items() %}
@@ -9,7 +9,7 @@ cmha {{ path }}:
     - name: {{ data(path) }}
     - source: salt://cmha/files/hold/{{ source }}
     - template: jinja
-    - context: {agent: {{ data(cmha.hold.agent) }}, services: {{ data(cmha.hold.services) }} }
+    - context: {services: {{ data(cmha.hold.services) }} }
     - user: root
     - group: root
     - mode: '0644'

@@ -14,6 +14,12 @@ include:
   - cmha.manual_fencing
   - cmha.boot
   - cmha.firewall
+{# The resource agents ask the guard #}
+{% if cmha.get('guard') %}
+  - cmha.guard
+{% elif cmha.get('guard_files') %}
+  - cmha.no_guard
+{% endif %}
 {% if cmha.role == 'agent' %}
   - cmha.agent
 {% elif cmha.pacemaker.primitives[cmha.resource].agent == 'ocf:cm:server' %}
@@ -30,10 +36,5 @@ include:
   - cmha.hold
 {% elif cmha.get('hold_files') %}
   - cmha.no_hold
-{% endif %}
-{% if cmha.get('guard') %}
-  - cmha.guard
-{% elif cmha.get('start_guard') is sameas false %}
-  - cmha.no_guard
 {% endif %}
 {% endif %}

@@ -8,7 +8,7 @@ cmha by salt-ssh:
   salt_ssh.applied:
     - name: cmha
     - files: salt://cmha
-{% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% elif 'cmha_pause.is_saved' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% elif cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 {% set course = salt['cmha_highstate.course'](cmha) %}
 {% if course.hangs is defined %}

@@ -14,4 +14,23 @@ cmha resource agent answers:
     - params: {{ data(primitive.get('params', {})) }}
     - require:
       - sls: cmha.packages
+{% if cmha.guard and cmha.guard.import_stop %}
+
+# The resource agent reads the record by now.
+cmha no notes of a stop by hand:
+  file.absent:
+    - name: /var/run/cmha-hold
+    - require:
+      - cmha_resource_agent: cmha resource agent answers
+{% endif %}
+{% if cmha.guard and cmha.get('lacks_record') and not opts.test %}
+
+# What a service that already runs has been started with. It is no change of the host, so it reports none.
+cmha record of the running service:
+  cmd.run:
+    - name: /usr/lib/cmha/guard begin-record >/dev/null 2>&1 || true
+    - stateful: true
+    - require:
+      - cmha_resource_agent: cmha resource agent answers
+{% endif %}
 {% endif %}

@@ -98,12 +98,12 @@ def load(path, utils=None, **dunders):
         dunders["salt"].setdefault("hold_map.with_setting", lambda pair, xml: pair)
         dunders["salt"].setdefault("hold_map.with_files", lambda cmha: cmha)
         dunders["salt"].setdefault("hold_map.is_asked_in_vain", lambda cmha: False)
-        dunders["salt"].setdefault("cmha_life.find_stop_by_hand", lambda: None)
+        dunders["salt"].setdefault("cmha_life.describe_stop_by_hand", lambda cib: {})
         dunders["salt"].setdefault("shared_key.get_handed", dict)
         dunders["salt"].setdefault("cmha_conf.is_unauthenticated", lambda nodes, major: False)
         dunders["salt"].setdefault("start_guard.is_possible", lambda: True)
         dunders["salt"].setdefault("start_guard.inspect", lambda service, is_expected: None)
-        for name in ("note", "take_back", "release"):
+        for name in ("note", "take_back", "take_over"):
             dunders["salt"].setdefault(f"service_holder.{name}", lambda: None)
         for once in ("once", "once_a_run"):
             dunders["salt"].setdefault(f"cmha_bounded.{once}", lambda what, find: find())

@@ -11,7 +11,7 @@ CHECK_SECONDS=90
 # With a longer failure-timeout, a crash of the peer would cost more than any crash loop
 LONGEST_BAN_SECONDS=3600
 CLEANUP_SECONDS=10
-RESOURCE=${OCF_RESOURCE_INSTANCE:-{{ resource | default(service) }}}
+RESOURCE=${OCF_RESOURCE_INSTANCE:-$SERVICE}
 
 should_give_way() {
     has_failed_enough && may_give_way
@@ -67,6 +67,9 @@ because_of_deaths() {
 start_or_hand_back() {
     local code
     set_attribute cmha-parting-1 none
+    if is_held && ! is_released; then
+        return "$OCF_SUCCESS"
+    fi
     "$1"
     code=$?
     if [ "$code" -eq "$OCF_SUCCESS" ] || is_held_after_jobs; then

@@ -13,7 +13,7 @@ STANDBY=/var/run/cmha-heal/standby
 MOST_EVENTS=40
 GUARD_DROP_IN=/etc/systemd/system/$SERVICE.service.d/cmha-guard.conf
 # More than the guard may take
-RESTART_SECONDS=20
+RESTART_SECONDS=30
 
 # The record is one line, which _cmha/cloudera/life.py reads too. Times are seconds since the boot, and 0 is never.
 #
@@ -136,7 +136,6 @@ stop_life() {
     local code
     if is_called_by_pacemaker; then
         end_restart
-        end_hold "Pacemaker has stopped the resource"
     fi
     read_life
     if ! is_within "$RECOVERY_SECONDS" "$life_failed"; then
@@ -203,6 +202,7 @@ beginning_of() {
 }
 
 note_service() { # $1 is when it began to serve, should this be the first time
+    tell_guard_of_service
     if [ "$life_served" -eq 0 ] || [ "$life_has_served" -eq 0 ]; then
         acquit_if_failed_alike
     fi
@@ -255,11 +255,11 @@ note_event() {
 # --- what systemd says ---
 
 # The state of a service that Pacemaker has on this host. Within a restart, its unit is inactive until the start
-# guard has answered; and the stop of a dead service holds only when note-stop has ended.
+# guard has answered; and the stop of a dead service holds only when the guard has noted it.
 state_after_restart() {
     local state
     state=$(service_state)
-    if [ "$state" != running ] && [ "$state" != failing ] && { [ -e "$GUARD_DROP_IN" ] || [ -e "$HOLD_UNIT" ]; }; then
+    if [ "$state" != running ] && [ "$state" != failing ] && [ -e "$GUARD_DROP_IN" ]; then
         wait_for_job
         state=$(service_state)
     fi

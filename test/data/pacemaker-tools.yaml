@@ -4,13 +4,9 @@
 cibadmin:
   query: 1.1.8
   modify: 1.1.8
-  create: 1.1.8
-  delete: 1.1.8
-  scope: 1.1.8
   xpath: 1.1.8
   patch: 1.1.8
   xml-pipe: 1.1.8
-  xml-text: 1.1.8
   empty: 1.1.8
 crm_attribute: {name: 1.1.8, update: 1.1.8, id: 1.1.8}
 crm_diff: {original: 1.1.8, new: 1.1.8}
@@ -20,12 +16,12 @@ crm_resource:
   resource: 1.1.8
   node: 1.1.8
   force-check: 1.1.8
+  force-start: 1.1.8
+  force-stop: 1.1.8
   move: 1.1.8
   cleanup: 1.1.8
   refresh: 1.1.8
   show-metadata: 1.1.8
-  meta: 1.1.8
-  get-parameter: 1.1.8
   clear: 1.1.10
   wait: 1.1.13
   timeout: 1.1.13

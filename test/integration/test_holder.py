@@ -4,10 +4,10 @@ import os
 import re
 
 import pytest
+from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import holder, pause_mark
-from _cmha.host.actions import service_holder
-from _cmha.host.system import cmha_bounded, start_guard
+from _cmha.host.system import cmha_bounded
 
 STATE = '<node_state id="{0}" uname="cms{0}" in_ccm="true" crmd="online" join="member" expected="member"/>'
 CIB = f"""
@@ -112,10 +112,13 @@ def test_an_orchestration_adds_the_holder_to_the_mark_of_an_earlier_release(star
     assert started.run("crm_attribute", "--name", "maintenance-mode", "--quiet").strip() == "no"
 
 
-@pytest.mark.parametrize("is_in_cluster", [True, False])
-def test_only_a_host_outside_its_cluster_is_released(monkeypatch, tmp_path, is_in_cluster):
-    monkeypatch.setattr(service_holder.crm, "running", lambda: is_in_cluster)
-    monkeypatch.setattr(start_guard, "_SCRIPT", __file__)
-    monkeypatch.setattr(start_guard, "_NOTES", str(tmp_path / "notes"))
-    assert service_holder.release() is not is_in_cluster
-    assert (tmp_path / "notes/released").exists() is not is_in_cluster
+def test_a_resume_does_not_end_a_pause_that_has_stopped_the_service_again(
+    started, salt_modules, probes
+):
+    begin, end = (salt_modules[f"cmha_pause.{each}"] for each in ("begin", "end"))
+    begin(pause_mark.with_stop(MARK, "1"))
+    begin(pause_mark.with_stop(pause_mark.encode("bob", "", None), "2"))
+    with pytest.raises(CommandExecutionError, match="meanwhile"):
+        end("1")
+    assert pause_mark.in_force(started.path.read_text()) == PAUSE
+    assert end("2")

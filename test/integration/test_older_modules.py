@@ -57,10 +57,16 @@ grains: {{os: Debian, os_family: Debian, osmajorrelease: 12, init: systemd}}
 def test_the_modules_of_the_last_release_render_todays_state_files(render, host):
     faults = {
         sls: states
-        for sls, states in render(releases.LAST, host, FILES).items()
+        for sls, states in render(releases.LAST, host, FILES[2:]).items()
         if not isinstance(states, dict) or "cmha pillar" in states
     }
     assert not faults, "a state file may use only what that release's mapping has, or a default"
+
+
+def test_a_host_of_the_last_release_is_told_to_sync_before_it_changes_its_start_guard(render):
+    """Its mapping lacks what today's guard needs, and today's resource agents would ask the old one."""
+    for states in render(releases.LAST, "cms1", FILES[:2]).values():
+        assert (len(states), "salt cms1 saltutil.sync_all" in str(states)) == (1, True)
 
 
 def test_a_host_of_the_last_release_is_told_to_sync_before_it_changes_sbd(render):

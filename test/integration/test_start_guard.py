@@ -11,7 +11,6 @@ import pytest
 from guarded_host import SERVICE, TAG, Host, cib
 
 from _cmha.cib import holder, pause_mark
-from _cmha.host.system import start_guard
 from _cmha.pacemaker import alert_spool
 
 ALLOWS, REFUSES, SKIPS, UNCHECKED = "allows", "refuses", "skips", "allows, and logs"
@@ -92,7 +91,7 @@ CASES = {
         REFUSES,
         REFUSES,
     ),
-    "the hosts join in a pause": (cib("unknown", "unknown", **PAUSE), ALLOWS, REFUSES),
+    "the hosts join in a pause": (cib("unknown", "unknown", **PAUSE), REFUSES, REFUSES),
     "an upgrade": (cib("started", "left", **PAUSE), ALLOWS, None),
     "an upgrade in a pair that ignores the quorum": (
         cib("stopped", "left", quorum=0, no_quorum_policy="ignore", **PAUSE),
@@ -156,7 +155,7 @@ def test_one_host_may_start_by_a_recorded_cib(pair, platform):
         (["/usr/lib/ocf/resource.d/any/agent", "start"], OWN, ALLOWS),
         ([f"/etc/init.d/{SERVICE}", "start"], {}, ALLOWS),
         (["systemctl", "start", SERVICE], {}, ALLOWS),
-        (["agent", "monitor"], RECURRING, ALLOWS),
+        (["agent", "monitor"], RECURRING, REFUSES),
         (["agent", "monitor"], {**RECURRING, "OCF_RESKEY_CRM_meta_role": "Stopped"}, REFUSES),
         (["agent", "monitor"], {**OWN, "OCF_RESKEY_CRM_meta_interval": "0"}, REFUSES),
         (["IPaddr2", "start"], {"OCF_RESOURCE_INSTANCE": f"{SERVICE}-ip"}, REFUSES),
@@ -200,7 +199,6 @@ def test_a_refusal_says_why_and_what_to_type_and_is_an_alert(standby):
     (alert,) = map(alert_spool.read, alert_spool.waiting(standby.folder / "spool"))
     assert (alert["kind"], alert["node"], alert["rsc"]) == ("refusal", "cms2", SERVICE)
     assert alert_spool.is_news(alert)
-    assert list(standby.notes.glob("cib.*")) == []  # a CIB may hold passwords
 
 
 def test_refusals_leave_half_of_the_spool_to_other_alerts(standby):
@@ -216,7 +214,7 @@ def test_refusals_leave_half_of_the_spool_to_other_alerts(standby):
         (cib("started", "stopped"), "cmha.failover", False),
         (cib("lost", "stopped", stonith_enabled="true"), "cmha.recover", False),
         (cib("started", "started"), "crm_resource --refresh", False),
-        (cib("stopped", "stopped", **PAUSE), "on cms1", False),
+        (cib("stopped", "stopped", **PAUSE), "cmha.recover", False),
         (cib("banned", "banned"), "cmha.recover", True),
     ],
     ids=["it runs", "the peer is lost", "it runs twice", "a pause", "failed starts"],
@@ -283,43 +281,39 @@ def test_only_roots_command_allows_a_start_without_a_cluster(pair):
 def test_a_pacemaker_that_starts_is_no_broken_tool(standby, code):
     standby.play("cibadmin", f"exit {code}")
     assert standby.ask() == REFUSES
-    standby.play("ps", "echo '  900'")
-    assert standby.ask() == UNCHECKED
+    assert "isn't a member of its cluster" in standby.journal
 
 
-@pytest.mark.parametrize("tool", ["cibadmin", "crm_resource", "crm_simulate"])
-@pytest.mark.parametrize("code", [1, 127])
-def test_a_broken_tool_allows_the_start_and_is_named(pair, tool, code):
-    host, _ = pair(cib("stopped", "stopped", agent=WRAPPER))
-    host.play(tool, f"exit {code}")
-    assert (host.ask(), tool in host.journal) == (UNCHECKED, True)
+@pytest.mark.parametrize("tool", ["cibadmin", "crm_resource"])
+@pytest.mark.parametrize("text", ["exit 1", "exit 127", "/bin/sleep 600"])
+@pytest.mark.parametrize("mode", [{}, PAUSE], ids=["managed", "pause"])
+def test_a_host_that_cannot_tell_starts_only_for_pacemaker(pair, tool, text, mode):
+    host, _ = pair(cib("started", "stopped", **mode))
+    host.play(tool, text)
+    limit = {"TOOL_SECONDS": "2"} if "sleep" in text else {}
+    assert (host.ask(**limit), tool in host.journal) == (REFUSES, True)
+    host.executes("agent", "start", **OWN)
+    assert host.ask(**limit) == ALLOWS
 
 
-def test_a_tool_that_hangs_allows_the_start(standby):
-    standby.play("cibadmin", "/bin/sleep 600")
-    assert standby.ask(TOOL_SECONDS="1") == UNCHECKED
+def test_a_refusal_that_cannot_be_written_cancels_the_start(standby):
+    standby.play("touch", "exit 1")
+    standby.ask()
+    assert (standby.folder / "canceled").read_text() == "77\n"
 
 
-@pytest.mark.parametrize("text", ["exit 1", "/bin/sleep 600"])
-def test_in_a_pause_the_standby_refuses_without_its_tools(pair, text):
-    hosts = pair(cib("started", "stopped", **PAUSE))
-    for host in hosts:
-        host.play("cibadmin", text)
-    assert [host.ask(TOOL_SECONDS="1") for host in hosts] == [UNCHECKED, REFUSES]
-
-
-@pytest.mark.parametrize(("is_pacemakers", "answer"), [(False, REFUSES), (True, ALLOWS)])
-def test_the_refusal_of_a_guard_that_is_killed_stands_except_for_pacemaker(
-    pair, is_pacemakers, answer
-):
+def test_a_guard_that_is_killed_has_not_answered(pair):
     _, standby = pair(cib("unprobed", "unprobed"))
     standby.play("sleep", "kill -KILL $PPID")
-    assert standby.run("ask").returncode == -9
-    standby.write("journal")
-    if is_pacemakers:
-        standby.executes("agent", "start", **OWN)
-    assert standby.confirm() == answer
-    assert ("refuses" in standby.journal) is not is_pacemakers
+    assert standby.run("ask").stdout == ""
+
+
+def test_a_new_host_starts_no_server_beside_a_peer_that_serves(standby):
+    standby.write("cluster-is-stopped")
+    standby.cib.unlink()
+    assert standby.ask() == ALLOWS
+    standby.write("peers-port-is-open")
+    assert standby.ask() == REFUSES
 
 
 def test_the_live_cib_outweighs_a_saved_one_that_is_outdated(pair):
@@ -327,7 +321,7 @@ def test_the_live_cib_outweighs_a_saved_one_that_is_outdated(pair):
     for host in hosts:
         host.write("live.xml", cib("stopped", "started"))
         host.play("cibadmin", "cat live.xml")
-    assert [host.ask() for host in hosts] == [REFUSES, ALLOWS]
+    assert [host.ask(CIB_file="live.xml") for host in hosts] == [REFUSES, ALLOWS]
 
 
 @pytest.mark.parametrize(
@@ -336,61 +330,25 @@ def test_the_live_cib_outweighs_a_saved_one_that_is_outdated(pair):
     ids=["the holder is taken out", "it has ended, and the service stays"],
 )
 def test_a_pause_ends_while_the_holder_is_asked(pair, afterwards, answer):
-    host, _ = pair(cib("started", "stopped", **PAUSE))
+    host, _ = pair(cib("stopped", "stopped", **PAUSE))
     host.write("afterwards.xml", afterwards)
     saved = "var/lib/pacemaker/cib/cib.xml"
     host.play("cibadmin", f"cat {saved} && cp afterwards.xml {saved}")
     assert host.ask() == answer
 
 
-@pytest.mark.parametrize(
-    ("mode", "answer"),
-    [(ORCHESTRATION, ALLOWS), (PAUSE, ALLOWS), (OLD_ORCHESTRATION, REFUSES), (OLD_PAUSE, REFUSES)],
-)
-def test_the_holder_is_known_without_a_cluster(pair, mode, answer):
+@pytest.mark.parametrize("mode", [ORCHESTRATION, PAUSE])
+def test_a_holder_outside_its_cluster_cannot_tell_whether_it_still_is_one(pair, mode):
+    """Its peer may have been made the holder, and have a first start whose port is still closed."""
     hosts = pair(cib("started", "stopped", **mode))
     for host in hosts:
-        host.write("cluster-is-stopped")
-    assert [host.ask() for host in hosts] == [answer, REFUSES]
-
-
-@pytest.mark.parametrize(
-    ("has_roles", "peers_port", "system", "answer"),
-    [
-        (False, "Connection refused", "running", ALLOWS),
-        (False, "Connection refused", "degraded", ALLOWS),
-        (False, "Connection refused", "starting", REFUSES),
-        (False, "connected", "running", REFUSES),
-        (False, "No route to host", "running", REFUSES),
-        (True, "Connection refused", "running", REFUSES),
-    ],
-)
-def test_after_a_boot_the_peer_may_have_ended_the_pause(
-    pair, has_roles, peers_port, system, answer
-):
-    host, _ = pair(cib("started", "stopped", **PAUSE), has_roles=has_roles)
-    host.boot()
-    host.write("peers-port", peers_port)
-    host.write("system", system)
-    assert host.ask() == answer
-    assert (WAY_OUT in host.journal) is (answer == REFUSES and peers_port != "connected")
-
-
-def test_a_holder_that_is_told_of_the_end_refuses_until_its_cib_is_newer(pair, monkeypatch):
-    host, _ = pair(cib("started", "stopped", **PAUSE))
-    host.write("cluster-is-stopped")
-    assert host.ask() == ALLOWS
-    monkeypatch.setattr(start_guard, "_SCRIPT", str(host.script))
-    monkeypatch.setattr(start_guard, "_NOTES", str(host.notes))
-    start_guard.release_hold()
-    assert host.ask() == REFUSES
-    host.set_cib(cib("started", "stopped", **PAUSE))
-    assert host.ask() == ALLOWS
+        host.boot()
+    assert [host.ask() for host in hosts] == [REFUSES, REFUSES]
 
 
 # The CIB, or None without a cluster; and the answer of cms2, whose roles run
 ROLES = {
-    "its cluster is stopped": (None, ALLOWS),
+    "its cluster is stopped": (None, REFUSES),
     "Pacemaker has it on no host": (cib("stopped", "stopped"), ALLOWS),
     "Pacemaker has it on the peer": (cib("started", "stopped"), REFUSES),
     "Pacemaker is stopping it": (cib("stopped", "stopping"), REFUSES),
@@ -407,8 +365,6 @@ def test_an_agent_starts_where_its_roles_run(pair, case):
     assert host.ask() == REFUSES
     host.play("roles-agent", '[ "$1" = has-roles ]')
     assert host.ask() == answer
-    host.write("peers-port", "connected")
-    assert (host.ask(), WAY_OUT in host.journal) == (REFUSES, False)
 
 
 def test_a_restart_just_after_a_cleanup_waits_for_the_probe(pair):

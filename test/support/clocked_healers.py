@@ -11,10 +11,10 @@ from played import healers, world
 from played.world import Flaw, Process
 
 from _cmha.cib import heal_constraint
-from _cmha.cloudera import heal_note, hold, life
+from _cmha.cloudera import heal_note, life
 from _cmha.cloudera.host_files import HostFiles
 
-_LOAD_LIFE, _FIND_HOLD = life.load, hold.find_beginning
+_LOAD_LIFE = life.load
 
 
 @contextlib.contextmanager
@@ -42,7 +42,6 @@ class _Healers(healers.Healers):
             (healers, "SECONDS", heal_constraint.DEFAULT_SECONDS),
             (heal_note, "now", lambda: self._clocked.now + BOOTED),
             (life, "load", self._load_life),
-            (hold, "find_beginning", self._find_hold),
         ]
 
     def look_if_due(self):
@@ -58,7 +57,7 @@ class _Healers(healers.Healers):
         self.site.now, mirror.where, mirror.failures = pair.now, None, {}
         mirror.operation = (pair.action, None) if pair.action in ("start", "stop") else None
         for host, original in self._originals.items():
-            host.is_on = original in pair.online
+            host.is_on, host.stop = original in pair.online, pair.record.get("cmha-stopped")
             host.process = Process.RUNS if original.unit.state == "active" else Process.NONE
             is_cut_off = self._sees_database and not original.habits.has_database
             host.flaws = {Flaw.NO_PORT} if is_cut_off else set()
@@ -69,9 +68,6 @@ class _Healers(healers.Healers):
 
     def _load_life(self, _files, role):
         return _LOAD_LIFE(HostFiles(str(self._originals[self._host].folder)), role)
-
-    def _find_hold(self, _files):
-        return _FIND_HOLD(HostFiles(str(self._originals[self._host].folder)))
 
     def _save(self, word, answered, note):
         super()._save(word, answered, note)

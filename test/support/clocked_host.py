@@ -7,6 +7,7 @@ import subprocess
 from pathlib import Path
 from typing import NamedTuple
 
+import guarded_host
 from clocked_unit import Unit
 from played_host import agent_template
 
@@ -47,14 +48,18 @@ class Host:
         self.folder, self.failed_at = pair.folder / name, -math.inf
         self.attributes, self.healer_says = {}, None
         self.jobs, self.properties, self.terminals = [], {}, []
-        self.is_watched = True
+        self.is_watched, self.version = True, "7.4.4"
         for each in ("etc", "proc", "run/systemd/system", "var/run/cmha-heal"):
             (self.folder / each).mkdir(parents=True)
-        text = _rendered(pair.formula, pair.role).replace("/proc/uptime", f"{pair.folder}/uptime")
+        self._install("agent", _rendered(pair.formula, pair.role))
+
+    def _install(self, name, text):
+        text = text.replace("/proc/uptime", f"{self.pair.folder}/uptime")
+        text = text.replace("=/run/cmha-guard", "=/var/run/cmha-guard")
         for path in ("/proc/", "/var/", "/etc/", "/run/systemd"):
             text = text.replace(path, f"{self.folder}{path}")
-        played = Path(__file__).with_suffix(".sh").read_text()
-        (self.folder / "agent").write_text(played + text)
+        text = text.replace("GUARD=/usr/lib/cmha/guard", f"GUARD={self.folder}/guard")
+        (self.folder / name).write_text(Path(__file__).with_suffix(".sh").read_text() + text)
 
     @property
     def runs(self):
@@ -82,9 +87,9 @@ class Host:
         pair.calls.append(Call(self, action, code, began, pair.now, said))
         return code
 
-    def _run(self, words, variables, deadline):
+    def _run(self, words, variables, deadline, program="agent"):
         with subprocess.Popen(
-            ["sh", self.folder / "agent", *words],
+            ["sh", self.folder / program, *words],
             env={name: str(value) for name, value in variables.items()},
             **dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE),
             text=True,
@@ -126,22 +131,30 @@ class Host:
         if state == "active":
             self.unit.start()
 
-    def install_watch(self):
-        units = self.folder / "etc/systemd/system"
-        units.mkdir(parents=True)
+    def install_guard(self):
+        service, units = f"cloudera-scm-{self.pair.role}", self.folder / "etc/systemd/system"
+        (units / f"{service}.service.d").mkdir(parents=True)
+        (units / f"{service}.service.d/cmha-guard.conf").touch()
         (units / "cmha-hold@.service").touch()
+        own = f"{service} cloudera-scm-supervisord" if self.pair.role == "agent" else service
+        peer = "b" if self.name == "a" else "a"
+        self._install(
+            "guard", guarded_host.render(self.name, peer, service, resource="service", units=own)
+        )
 
     def systemctl(self, verb):
-        """A person's ``stop``, ``start`` or ``restart``, of which the unit cmha-hold@ tells the agent."""
+        """A person's ``stop``, ``start`` or ``restart``. Returns whether the start guard has allowed it."""
         service = f"cloudera-scm-{self.pair.role}"
         if verb != "start":
             self.tell_of_stop(service, verb)
             self.unit.stop()
         if verb != "stop":
+            self.jobs = [f"7 {service}.service start waiting"]
+            is_allowed, self.jobs = self.tell("ask") == 0, []
+            if not is_allowed:
+                return False
             self.unit.start()
-            if not self.is_watched:
-                self.is_watched = True
-                self.tell("note-start", service)
+        return True
 
     def tell_of_stop(self, unit, verb="stop"):
         if self.is_watched:
@@ -152,12 +165,12 @@ class Host:
             self.jobs = []
 
     def tell(self, *words):
-        variables = {"PATH": os.environ["PATH"], "OCF_RESOURCE_INSTANCE": "service"}
-        self._run(words, variables, math.inf)
+        """The start guard. Returns its exit code."""
+        return self._run(words, {"PATH": os.environ["PATH"]}, math.inf, "guard")[0]
 
     @property
     def is_held(self):
-        return (self.folder / "var/run/cmha-hold").exists()
+        return "cmha-stopped" in self.pair.record
 
 
 class _Tools:
@@ -166,12 +179,12 @@ class _Tools:
     def __init__(self, host):
         self.host, self.pair, self.unit = host, host.pair, host.unit
 
-    def sleep(self, seconds, end):
+    def sleep(self, seconds, end=0):
         """The agent sleeps for a second between two looks. Where nothing happens, that second is up to a
         minute."""
         longest, before = min(60, int(end) - BOOTED - self.pair.now), self.host.outside
         if self.unit.state != "active" or self.unit.age == 0 or longest <= 0:
-            self.pair.advance(int(seconds))
+            self.pair.advance(math.ceil(float(seconds)))
         else:
             self.pair.advance(longest, until=lambda: self.host.outside != before)
         return (0,)
@@ -180,8 +193,8 @@ class _Tools:
         return 0, str(_EPOCH + self.pair.now)
 
     def systemctl(self, verb, *words):
-        if verb == "list-jobs":
-            return 0, *self.host.jobs
+        if verb in ("is-system-running", "list-jobs"):
+            return 0, *(self.host.jobs if verb == "list-jobs" else ["running"])
         if verb == "show" and "--all" in words:
             state = self.unit.state if words[-1].endswith(self.pair.role) else "active"
             usual = {"ActiveState": state, "Job": "", "ActiveEnterTimestampMonotonic": 1000}
@@ -207,6 +220,8 @@ class _Tools:
     def _show(self, properties, name):
         if "LoadState" in properties:
             return 0, "LoadState=not-found" if name == "supervisord" else "LoadState=loaded"
+        if "InactiveExitTimestamp" in properties:
+            return 0, f"ActiveState={self.unit.state}", f"InactiveExitTimestamp=@{_EPOCH}"
         if "ActiveState" in properties:
             return 0, f"ActiveState={self.unit.state}"
         if "Job" in properties:
@@ -227,14 +242,32 @@ class _Tools:
     def crm_node(self):
         return 0, self.host.name
 
-    def crm_mon(self):
-        """The booted tests have the real tool's lines."""
-        if not self.pair.active:
-            return 0, '<resource id="service" role="Stopped" managed="true" failed="false"/>'
-        managed = "false" if self.pair.is_paused else "true"
-        flags = f'active="true" managed="{managed}" failed="false"'
-        resource = f'<resource id="service" resource_agent="ocf" role="Started" {flags}>'
-        return 0, resource, f'<node name="{self.pair.active.name}"/>'
+    def pgrep(self, *words):
+        return (0 if "corosync" in words and self.host in self.pair.online else 1,)
+
+    def rpm(self, *form):
+        return 0, "0" if "INSTALLTIME" in form[0] else f"ii {self.host.version}"
+
+    def crm_attribute(self, *words):
+        name = _value("--name", words)
+        self.pair.record.pop(name, None)
+        if "--update" in words:
+            self.pair.record[name] = " ".join(words[words.index("--update") + 1 :])
+        return (0,)
+
+    def _print_cib(self):
+        """What the start guard reads of it. test_start_guard.py has the real one."""
+        pair = self.pair
+        properties = {**pair.record, "maintenance-mode": "true" if pair.is_paused else "false"}
+        tags = ["cmha-start-guard", *(["cmha-hold"] if pair.holds else [])]
+        return (
+            '<cib have-quorum="1">',
+            *(f'<nvpair name="{name}" value="{value}"/>' for name, value in properties.items()),
+            '<primitive id="service" class="ocf" provider="cm"/>',
+            *(f'<tag id="{tag}"><obj_ref id="service"/>' for tag in tags),
+            *(f'<node_state uname="{each.name}" join="member">' for each in pair.online),
+            f'<lrm_rsc_op id="service_last_0" on_node="{self.host.name}" op-status="0"/>',
+        )
 
     def wall(self, *words):
         self.host.terminals += " ".join(words).split("|")
@@ -259,12 +292,10 @@ class _Tools:
     def cibadmin(self, *words):
         """test_ocf_agent_tools.py has the real tool answer these queries."""
         query = " ".join(words)
+        if query == "--query":
+            return 0, *self._print_cib()
         if "cmha-peer-lacked-seconds" in query:
             is_found = self.pair.drawn_to is not None
-        elif "cmha-hold" in query:
-            is_found = self.pair.holds
-        elif "maintenance-mode" in query:
-            is_found = self.pair.is_paused
         elif "node_state" in query:
             hosts = self.pair.usable if "fail-count" in query else self.pair.online
             is_found = bool(set(hosts) - {self.host})
@@ -277,6 +308,10 @@ class _Tools:
     def crm_resource(self, *words):
         if "--cleanup" in words:
             return (self.pair.clean_up(self.pair.host(_value("--node", words))),)
+        if "--refresh" in words:
+            host = self.pair.host(_value("--node", words))
+            self.pair.active = None if self.pair.active is host else self.pair.active
+            return (self.pair.clean_up(host),)
         if "--locate" in words:
             return (0, self.pair.active.name) if self.pair.active else (0,)
         seconds = self.pair.failure_timeout
@@ -289,6 +324,8 @@ class _Tools:
             host.attributes[name] = _value("--update", words)
             return (0,)
         # Pacemaker 2.1.5 answers only for the node that the environment names, in spite of --all
+        if "--node" in words:
+            node_of_environment = _value("--node", words)
         return 0, *(
             f'name="{name}" host="{each.name}" value="{each.attributes[name]}"'
             for each in self.pair.online

@@ -21,20 +21,30 @@ cibadmin() { played cibadmin "$@"; }
 crm_resource() { played crm_resource "$@"; }
 attrd_updater() { played attrd_updater "${OCF_RESKEY_CRM_meta_on_node:-any}" "$@"; }
 crm_node() { played crm_node; }
-crm_mon() { played crm_mon; }
 wall() { played wall "$(paste -sd '|')"; }
-date() { played date; }
+date() {
+    case $* in
+        +%s) played date ;;
+        *-d*) command date "$@" ;;
+        *) command date -d "@$(played date)" "$@" ;;
+    esac
+}
 
 timeout() {
     [ "$1" != -s ] || shift 2
     shift
     case $1 in
         stat | systemd-run) return 1 ;; # no directory hangs, and no mount succeeds
+        rpm) played rpm "$4" ;;
         *) "$@" ;;
     esac
 }
 
 mv() { # of a note, without the cost of a process
     read -r played_line <"$2" && echo "$played_line" >"$3"
-    case $3 in */cmha-hold/*) rm "$2" ;; esac
 }
+
+# For the start guard
+crm_attribute() { played crm_attribute "$@"; }
+pgrep() { played pgrep "$@"; }
+logger() { :; }

@@ -17,7 +17,8 @@ _LONGEST_LEAP = 120
 
 class ClockedPair:
     """``lookers`` are called each second, also while an agent is at work. ``drawn_to`` is the host that has
-    the points of self-healing. ``holds``: the CIB says that a stop by hand does. ``names_nodes``:
+    the points of self-healing. ``holds``: the CIB says that a stop by hand does. ``record`` has the
+    start guard's properties. ``names_nodes``:
     Pacemaker is 1.1.17 or later, and tells an agent the name of its node."""
 
     def __init__(self, formula, folder, first, second, role="server"):
@@ -25,7 +26,7 @@ class ClockedPair:
         self.first, self.second = self.hosts = Host(self, "a", first), Host(self, "b", second)
         self.online, self.active, self.is_moved = list(self.hosts), None, False
         self.failure_timeout, self.action, self.drawn_to = 600, None, None
-        self.calls, self.lookers = [], []
+        self.calls, self.lookers, self.record = [], [], {}
         self.holds, self.is_paused, self.names_nodes = True, False, True
         self.advance(0)
 

@@ -1,7 +1,9 @@
 """The real script of the start guard, in a folder. Pacemaker's own tools read a CIB in a file; systemd, the
 list of processes, the peer's port and the attribute daemon are played."""
 
+import functools
 import os
+import re
 import shlex
 import subprocess
 from pathlib import Path
@@ -11,12 +13,14 @@ import jinja2
 
 SERVICE = "cloudera-scm-server"
 TAG = f'<tags>\n<tag id="cmha-start-guard">\n<obj_ref id="{SERVICE}"/>\n</tag>\n</tags>\n'
+_RECORD = {"cmha_served": "cmha-served", "cmha_stopped": "cmha-stopped"}
 _FILES = Path(__file__).parents[2] / "cmha/files"
 # Each runs in the host's folder
 _PLAYED = {
     "pgrep": """
         case $* in
             -P*) cat children ;;
+            -f*) cat typed ;;
             *) [ ! -e cluster-is-stopped ] && echo 1 ;;
         esac""",
     "ps": """
@@ -28,14 +32,41 @@ _PLAYED = {
         case $1 in
             is-system-running) cat system ;;
             list-jobs) cat jobs ;;
+            show) case $* in # only of a service that has served is it asked since when it runs
+                *InactiveExit*) printf '%s\\n' ActiveState=active "InactiveExitTimestamp=$(date -u)" ;;
+                *) echo ActiveState=inactive ;;
+            esac ;;
+            cancel) echo "$2" >>canceled ;;
         esac""",
     "systemd-run": 'shift && echo "$@" >expiry',
-    "bash": "cat peers-port",
+    "bash": "[ -e peers-port-is-open ]",
+    "journalctl": "cat systemds-lines",
+    "dpkg-query": "cat bin/packages",
+    "getent": 'grep " $2\\$" addresses',
     "logger": 'echo "$4" | sed -n s/^MESSAGE=//p >>journal',
     "chroot": 'shift 2 && exec "$@"',
     "sleep": ":",
     "roles-agent": "exit 1",
 }
+
+
+@functools.cache
+def render(node, peer, service=SERVICE, has_roles=False, **more):
+    is_server = service == SERVICE and not has_roles
+    settings = {
+        **dict.fromkeys(("service", "units", "resource"), service),
+        **{"node": node, "peer": peer, "peers_port": f"{peer}/7180" if is_server else ""},
+        **{name: f"salt-run cmha.{name} cms" for name in ("failover", "pause", "resume")},
+        **{"recover": "salt-run cmha.recover", "alert_agent": "bin/alert", "spool": "spool"},
+        **{"packages": "cloudera-manager-server", "directories": "", "skipped": ""},
+        "properties": "/etc/cloudera-scm-server/db.properties" if is_server else "",
+        "roles_agent": "bin/roles-agent" if has_roles else "",
+        **more,
+    }
+    loader = jinja2.FileSystemLoader(_FILES.parents[1])
+    templates = jinja2.Environment(loader=loader, undefined=jinja2.StrictUndefined)
+    quoted = {key: shlex.quote(value) for key, value in settings.items()}
+    return templates.get_template("cmha/files/guard/guard.jinja").render(quoted)
 
 
 class Host:
@@ -50,25 +81,18 @@ class Host:
         self.write("children", "")
         self.write("system", "running\n")
         self.write("jobs", f"77 {SERVICE}.service start waiting\n")
-        self.write("peers-port", "bash: connect: Connection refused\n")
-        settings = {
-            **dict.fromkeys(("service", "units", "resource"), SERVICE),
-            **{"node": name, "peer": peer, "peers_port": f"{peer}/7180"},
-            **{"failover": "salt-run cmha.failover cms", "recover": "salt-run cmha.recover"},
-            **{"alert_agent": "bin/alert", "spool": "spool"},
-            "roles_agent": "bin/roles-agent" if has_roles else "",
-        }
-        text = (_FILES / "guard/guard.jinja").read_text()
-        for path in ("/run/", "/var/"):
+        for name_of_file in ("typed", "systemds-lines", "addresses"):
+            self.write(name_of_file)
+        self.write("bin/packages")
+        self.write("var/lib/dpkg/status")
+        self.write("proc/self/mountinfo", "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n")
+        text = render(name, peer, has_roles=has_roles, directories=str(self.folder / "data"))
+        for path in ("/run/", "/var/", "/etc/cloudera-scm-server/", "/proc/self/"):
             text = text.replace(path, f"{self.folder}{path}")
         text = text.replace("\nPATH=", f"\nPATH={self.folder}/bin:{tools}:")
         # a busy machine mustn't look like a tool that hangs
         text = text.replace("TOOL_SECONDS=5", "TOOL_SECONDS=${TOOL_SECONDS:-60}")
-        text = text.replace("timeout 2 ", "timeout 60 ").replace('timeout "$2" ', "timeout 60 ")
-        template = jinja2.Template(text, undefined=jinja2.StrictUndefined)
-        self.script.write_text(
-            template.render({key: shlex.quote(value) for key, value in settings.items()})
-        )
+        self.script.write_text(re.sub(r"timeout (-s KILL )?[12] ", "timeout 60 ", text))
 
     def play(self, tool, text):
         self.write(f"bin/{tool}", f"#!/bin/sh\n{text}\n").chmod(0o755)
@@ -82,6 +106,10 @@ class Host:
     def set_cib(self, xml):
         self.write("var/lib/pacemaker/cib/cib.xml", xml)
         self.play("cibadmin", "cat var/lib/pacemaker/cib/cib.xml")
+
+    @property
+    def cib(self):
+        return self.folder / "var/lib/pacemaker/cib/cib.xml"
 
     def boot(self):
         """It comes back without its cluster, and its saved CIB is older than the boot."""
@@ -104,7 +132,7 @@ class Host:
         return subprocess.run(
             ["/bin/sh", self.script, *words],
             cwd=self.folder,
-            env={**os.environ, **environment},
+            env={**os.environ, "CIB_file": str(self.cib), **environment},
             capture_output=True,
             text=True,
             check=False,
@@ -112,18 +140,12 @@ class Host:
 
     def ask(self, **environment):
         """As cmha-guard.service does. Returns ``allows``, ``refuses`` or ``skips``; or ``allows, and logs``
-        where the guard hasn't judged."""
+        while it is off."""
         for each in self.refusals:
             each.unlink()
         self.write("journal")
         done = self.run("ask", **environment)
-        assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
-        return self.confirm()
-
-    def confirm(self):
-        if self.refusals:
-            done = self.run("confirm")
-            assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
+        assert (done.stdout, done.stderr) == ("answered\n", "")
         if self.refusals:
             return "skips" if list(self.notes.glob("refusal.*.skip")) else "refuses"
         return "allows, and logs" if self.journal else "allows"
@@ -181,11 +203,19 @@ def cib(cms1, cms2, *, agent='class="ocf" provider="cm" type="server"', quorum=1
     pairs = "\n".join(
         f'<nvpair id="{name}" name="{name.replace("_", "-")}" value="{escape(value)}"/>'
         for name, value in {"stonith_enabled": "false", **properties}.items()
+        if name not in _RECORD
+    )
+    of_record = "\n".join(
+        f'<nvpair id="cmha-record-{it}" name="{it}" value="{properties[name]}"/>'
+        for name, it in _RECORD.items()
+        if name in properties
     )
     return f"""<cib validate-with="pacemaker-3.0" have-quorum="{quorum}" epoch="1" admin_epoch="0"
         num_updates="0" dc-uuid="1" crm_feature_set="3.16.1"><configuration>
         <crm_config><cluster_property_set id="options">
         {pairs}
+        </cluster_property_set><cluster_property_set id="cmha-record">
+        {of_record}
         </cluster_property_set></crm_config>
         <nodes><node id="1" uname="cms1"/><node id="2" uname="cms2"/></nodes>
         <resources><primitive id="{SERVICE}" AGENT/></resources>

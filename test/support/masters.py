@@ -35,6 +35,7 @@ LOOKS = (
     "cmha_fencing.missing_passwords", "cmha_maintenance.status", "cmha_restart.effects",
     "cmha_corosync.pending", "cmha_daemons.not_in_repositories", "service.status", "test.ping",
     "saltutil.is_running", "cmha_api.inventory", "cmha_pause.read_notes", "cmha_pause.look_at_server",
+    "cmha_pause.is_saved",
 )  # fmt: skip
 
 

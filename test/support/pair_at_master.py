@@ -66,10 +66,20 @@ class Pair:
             "cmha_fencing.confirm_off": self.told_off,
             "cmha_maintenance.status": lambda host: self.maintenance,
             "cmha_pause.read_notes": facts.answer("cmha_pause.read_notes"),
+            "cmha_pause.stop": lambda host, *_: self.set_service(host, "stopped"),
+            "cmha_pause.start": lambda host, *_: self.set_service(host, "running"),
+            "cmha_pause.look_at_server": self.look_at_server,
             "service.status": lambda host, service: self.services[host] == "running",
             "cmha_start.take_out": {"outcome": "stopped", "daemons": None, "why": None},
             "test.ping": self.ping,
         }
+
+    def set_service(self, host, state):
+        self.services = {**self.services, host: state}
+
+    def look_at_server(self, host, *_):
+        runs = self.services[host] == "running"
+        return {"is_running": runs, "answers": runs, "pid": 7 if runs else None, "owner": None}
 
     def ping(self, host):
         if host in self.silent and host not in self.only_faulty:

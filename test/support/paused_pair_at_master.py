@@ -51,24 +51,24 @@ def pair(pair, monkeypatch):
         pair.mark = holder.put(pause_mark.with_off(pair.mark, node), NAMES[host])
 
     def begin(host, mark):
-        pair.mark, pair.maintenance = mark, {"on": True, "ours": False}
+        stop = pause_mark.decode_notes(mark)["stop"]
+        pair.mark = pause_mark.with_stop(pair.mark, stop) if pair.mark and stop else mark
+        pair.maintenance = {"on": True, "ours": False}
 
-    def end(host, resource=None, node="cms1", seconds=None, probes=False):
+    def end(host, stop=None):
         """Left to itself, Pacemaker takes the first host that it has."""
-        if probes:
-            probe(host, resource)
         pair.mark, pair.maintenance = None, {"on": False, "ours": False}
         if not pair.where:
-            able = [each for each in sorted(pair.running) if NAMES[each] not in pair.failing]
-            there = next((each for each in able if NAMES[each] == node), able[0])
+            there = next(each for each in sorted(pair.running) if NAMES[each] not in pair.failing)
             pair.where, pair.services[there] = [NAMES[there]], "running"
-            pair.failures = [{**FAILURE, "node": each} for each in pair.failing if each == node]
+            pair.failures = [{**FAILURE, "node": each} for each in pair.failing]
 
     def note_change(host, node=None):
         pair.mark = pause_mark.with_change(pair.mark)
 
-    def start(host, resource, service):
-        pair.services[host], pair.is_starting = "running", True
+    def start(host, resource, service, role, stop):
+        pair.services[host], pair.is_starting = "running", role == "server"
+        pair.mark = pair.mark and holder.put(pair.mark, NAMES[host])
 
     def look(host, resource, service, port):
         seen = pair.looks.pop(0) if len(pair.looks) > 1 else pair.looks[0]
@@ -95,11 +95,11 @@ def pair(pair, monkeypatch):
             "cmha_host.health": health,
             "cmha_pause.begin": begin,
             "cmha_pause.end": end,
-            "cmha_pause.end_and_start": end,
+            "cmha_pause.is_saved": True,
             "cmha_pause.read_notes": lambda host: pause_mark.decode_notes(pair.mark or ""),
             "cmha_pause.note_change": note_change,
             "cmha_pause.note_off": note_off,
-            "cmha_pause.start_server": start,
+            "cmha_pause.start": start,
             "cmha_pause.look_at_server": look,
             "cmha_pause.stop": stop,
             "cmha_pause.probe": probe,

@@ -191,6 +191,8 @@ class Outcome(NamedTuple):
 def play(story, formula, folder):
     pair = ClockedPair(formula, folder, replace(story.home), replace(story.standby), story.role)
     pair.failure_timeout = story.failure_timeout
+    for host in pair.hosts if story.stopped.seconds else ():
+        host.install_guard()
     if story.standby_lacks_mount:
         pair.second.lose_mount()
     rival, behind, would_pass = Unit(replace(story.home)), [0], set()

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from _cmha.checks import brief, cures, recovery, situation, standby, status_heal, unbuilt
+from _cmha.checks import brief, cures, recovery, situation, standby, unbuilt
 from _cmha.checks.recovery import Kind, Plan, State
 from _cmha.checks.situation import Known
 from _cmha.master import lock, own_host
@@ -73,7 +73,6 @@ def advise(
     advice = _of_site(site, troubled)
     for (pair, _), (name, report, plan) in zip(with_findings, troubled):
         notes = [*(note.line for note in plan.notes), *patch_runs.describe(opts, site, name)]
-        notes += status_heal.advise_pause({**pair, "site": site}, report)
         report["outlook"] += notes
         word = ask_for_word(site, _list_lost(troubled))
         _put(report, [_advised(each, report, plan, advice, word) for each in report["findings"]])

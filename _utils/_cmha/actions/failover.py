@@ -67,8 +67,9 @@ class _Failover(Drilling):
         stop = report["service"].get("stopped_by_hand")
         if not stop or not self.force or drill or (to and self.node(to) == stop["node"]):
             return self.active_node(report)
+        typed = stop.get("stopped_on", stop["node"])
         text = (
-            f"{self.resource} was stopped by hand on {stop['node']}, and the move starts it on "
+            f"{self.resource} was stopped by hand on {typed}, and the move starts it on "
             f"{self.peer_of(stop['node'])}"
         )
         host = self.host_of[stop["node"]]
@@ -114,6 +115,8 @@ class _Failover(Drilling):
                 *self.managed.look_before_stop(now, is_way_back=True)
             ):
                 done["overridden"] = self.overridden
+            if self.force:
+                self.force_next_start(now, target)
             now = proof.move(self, now, target, done["moves"])
             if drill:
                 unwell[target] = api_verdict.wait(self, report, target, done["outlook"])

@@ -1,5 +1,6 @@
-"""The server's first start after an upgrade changes the database, and must not be ended. So a resume has it
-done while the pair is still paused, and only watches."""
+"""A resume has the service's first start done while the pair is still paused, and only watches. After an
+upgrade that start changes the database, and must not be ended; after a restore it may fail, and must not be
+repeated."""
 
 from __future__ import annotations
 
@@ -48,17 +49,17 @@ class FirstStart:
     ``is_retried``: systemd goes on restarting that server. ``has_run``: it had a process, which may have
     changed the database."""
 
-    def __init__(self, action: Stepwise, node: str) -> None:
+    def __init__(self, action: Stepwise, node: str, stop: str) -> None:
         self._action, self._node, self._host = action, node, action.host_of[node]
+        self._stop = stop  # see pause_mark
         self._logs = f"{crm_mon.logs(action.pair['service'])} on {node}"
         self.has_failed = self.is_retried = self.has_run = False
 
     def start(self) -> None:
         action = self._action
+        arguments = action.resource, action.pair["service"], action.pair["role"], self._stop
         try:
-            action.master.need(
-                [self._host], "cmha_pause.start_server", action.resource, action.pair["service"]
-            )
+            action.master.need([self._host], "cmha_pause.start", *arguments)
         except Interrupted:
             raise self._interrupted() from None
         except HostError as error:

@@ -425,6 +425,13 @@ class Pair:
             )
         return where[0]
 
+    def force_next_start(self, report: dict, node: str) -> None:
+        """Where the start guard would refuse it."""
+        host = self.host_of[node]
+        differs = report["hosts"].get(host, {}).get("differences")
+        if differs or "stopped_by_hand" in report["service"]:
+            self.master.need([host], "cmha_restart.force_next_start")
+
     def refuse_unless_it_moves(self, report, active, target, *back):
         """``back``: nodes to which the service is to come back afterwards."""
         self.refuse_unless_it_works(report, self._stays_on(active), target, *back)

@@ -10,14 +10,14 @@ from _cmha.actions import recording
 from _cmha.actions.paused_pair import PlannedWork, find_change, list_last_nodes, stop_service
 from _cmha.actions.resume import Resume
 from _cmha.actions.stepwise import Outcome
-from _cmha.checks import outlook, package_change, standby
+from _cmha.checks import outlook, package_change, service_state, standby, work_in_pause
 from _cmha.checks import pause as pause_checks
 from _cmha.checks.service_state import Phase, ServiceState
 from _cmha.cib import holder, pause_mark
 from _cmha.master.client import HostError
 from _cmha.reports import known_pause
 from _cmha.util import commands
-from _cmha.util.findings import WARNING, Finding
+from _cmha.util.findings import ERROR, WARNING, Finding
 from _cmha.util.host_facts import Pause
 
 Opts = dict[str, Any]
@@ -102,6 +102,7 @@ class _Pause(PlannedWork):
         then = f"{of_network}. {way_back}" if of_network else way_back
         if report["paused"] and not stop:
             self.earlier_pause = report["paused"]
+            self._require_saved(report)
             said = pause_checks.describe(report["paused"])
             return f"nothing to do: the pair has already been {said}. {then}"
         self.refuse_if_unsafe(report, stop)
@@ -119,9 +120,12 @@ class _Pause(PlannedWork):
             past = (
                 f"paused the pair: Pacemaker doesn't manage {self.resource}, and nothing fails over"
             )
-            self.do(line, past, self.hosts, lambda: self._begin(report, hosts, host, by, reason))
+            self.do(line, past, self.hosts, lambda: self._begin(report, host, by, reason, stop))
         else:
             self._note_change(report, host)
+            if self.confirm:  # also if the job of an interrupted resume has ended the pause since
+                self._begin(report, host, by, reason, stop)
+        self._require_saved(report)
         if stop:
             if self.confirm and self.managed.before is not None:
                 # the Management Service may be paused too, and is resumed after the server
@@ -129,7 +133,7 @@ class _Pause(PlannedWork):
             roles = ", with its roles" if self.pair["role"] == "agent" else ""
             line, past = f"stop {self.resource}{roles}", f"stopped {self.resource}{roles}"
             try:
-                self.do(line, past, hosts, lambda: stop_service(self, hosts))
+                self.do(line, past, hosts, lambda: self._stop(hosts))
             except HostError as error:
                 raise error.retold(f"the pair is paused, but {error}") from None
             node = next(iter(list_last_nodes(report)), self.name_of[host])
@@ -165,15 +169,44 @@ class _Pause(PlannedWork):
         if self.confirm:
             self.master.need([host], "cmha_pause.note_change")
 
-    def _begin(
-        self, report: Report, hosts: list[str], host: str, by: str, reason: str | None
-    ) -> None:
+    def _begin(self, report: Report, host: str, by: str, reason: str | None, stop: bool) -> None:
         # older modules would take the mark for a stranger's property, and purge it
-        self.master.sync(hosts)
+        self.master.sync([each for each in self.hosts if each not in report["silent"]])
         since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         # also a service that runs nowhere gets a holder, so that a person can start it
         nodes = list_last_nodes(report) or [self.name_of[host]]
         versions = package_change.list_versions(report)
-        mark = holder.put(pause_mark.encode(by, since, reason, versions), nodes[0])
-        self.master.need([host], "cmha_pause.begin", mark=mark)
-        known_pause.save(*self.memory, {"by": by, "since": since, "reason": reason})
+        mark = pause_mark.encode(by, since, reason, versions, work_in_pause.list_earlier(report))
+        if stop:
+            mark = pause_mark.with_stop(mark, str(time.time_ns()))
+        self.master.need([host], "cmha_pause.begin", mark=holder.put(mark, nodes[0]))
+        known_pause.save(
+            *self.memory, report["paused"] or {"by": by, "since": since, "reason": reason}
+        )
+
+    def _require_saved(self, report: Report) -> None:
+        """One disk with the pause is enough for ``recover``, which starts no other host alone."""
+        if not self.confirm:
+            return
+        answers = self.master.ask(self.members(report), "cmha_pause.is_saved")
+        unsaved = [host for host, answer in answers.items() if answer is False]
+        if not unsaved:
+            return
+        text = f"Pacemaker can't save the pause on {' and '.join(unsaved)}, perhaps because the disk is full"
+        advice = "free up space in /var/lib/pacemaker, and repeat this command"
+        if len(unsaved) < len(answers):
+            self.steps += self.warn_of(Finding("cib-not-saved", WARNING, text, advice, unsaved[0]))
+            return
+        finding = Finding("cib-not-saved", ERROR, f"{text}, so a crash would end the pause", advice)
+        raise HostError.of(finding, lead="the pair is paused, but ")
+
+    def _stop(self, hosts: list[str]) -> None:
+        """A start that was under way may have come after the stop on its host."""
+        stop_service(self, hosts)
+        report = self.health()
+        state = service_state.read(report["service"])
+        nodes = {*report["service"]["seen"], *report["service"].get("left", ())}
+        nodes.update(state.nodes if state.phase is Phase.STARTING else ())
+        if nodes:
+            text = f"{self.resource} has started again on {' and '.join(sorted(nodes))}"
+            raise HostError.of(Finding("service-misplaced", ERROR, text, "repeat this command"))

@@ -61,7 +61,7 @@ class PlannedWork(Stepwise):
 
 def find_change(action: Stepwise, report: Report, host: str) -> package_change.Change:
     """``host`` is in its cluster."""
-    notes = action.master.need([host], "cmha_pause.read_notes")[host]
+    notes = call_after_sync(action, host, "cmha_pause.read_notes")
     # the start guard goes by Pacemaker where the mark names no holder
     nodes = [notes["holder"], *list_last_nodes(report)]
     node = next((each for each in nodes if each in action.host_of), action.name_of[host])
@@ -87,11 +87,12 @@ def note_off(action: Pair, node: str) -> None:
     call_after_sync(action, action.host_of[action.peer_of(node)], "cmha_pause.note_off", node)
 
 
-def call_after_sync(action: Pair, host: str, function: str, *arguments: Any) -> None:
+def call_after_sync(action: Pair, host: str, function: str, *arguments: Any) -> Any:
     """A pause may have begun before the formula was updated, and the host lack that function."""
     answer = action.master.ask([host], function, *arguments)[host]
     if client.is_outdated(answer):
         action.master.sync([host])
-        action.master.need([host], function, *arguments)
-    elif isinstance(answer, client.HostError):
+        return action.master.need([host], function, *arguments)[host]
+    if isinstance(answer, client.HostError):
         raise answer
+    return answer

@@ -269,6 +269,7 @@ class _Recover(Recovering):
         whose minion is silent can prove nothing."""
         seen = self.seen
         is_held_up = seen.maintenance != "off" or any(each.is_unclean for each in seen.nodes)
+        is_held_up = is_held_up or seen.service.stopped_by_hand_on is not None
         candidates = [seen.active] if seen.active else seen.members
         lacks_something = all(each.faults for each in candidates) or self.known.is_server_away
         is_hopeless = not seen.is_served and lacks_something

@@ -126,9 +126,6 @@ def _end_maintenance(action: Recovering, step: Step) -> Taken:
     if ends := action.master.need([host], "cmha_maintenance.ends", action.resource)[host]:
         text = f"Pacemaker would then {ends[0]}"
         raise refusal("resume-would-interrupt", text, "see salt-run cmha.plan")
-    # their saved CIB keeps the orchestration's mark, and may name one of them as the holder
-    if outside := [each.host for each in action.seen.nodes if each.state == "stopped"]:
-        action.master.ask(outside, "cmha_pause.release")
     action.master.need([host], "cmha_maintenance.leave")
     if any(each.is_unclean and each.may_be_off for each in action.seen.nodes):
         _start_alone(action, step.node, is_peer_off=False)  # Pacemaker fences nobody in that mode

@@ -53,13 +53,17 @@ class _Restart(Stepwise):
         host = self.host_of[active]
         lead = "refused, nothing was restarted: "
         # it runs elsewhere too, or the cluster can't act
+        is_nowhere = not report["service"]["nodes"]
+        curable = (*_CURABLE, "service-stopped") if is_nowhere else _CURABLE
         faults = [
             each
             for each in report["findings"]
-            if each.severity == ERROR and each.code not in _CURABLE
+            if each.severity == ERROR and each.code not in curable
         ]
         if faults:
             raise HostError.of(*faults, lead=lead)
+        if is_nowhere:
+            return self._end_stop(report, host)
         self._refuse_unless_it_starts(report, lead, active)
         others = self._foresee(host, active)
         self.steps += self.overridden
@@ -73,6 +77,21 @@ class _Restart(Stepwise):
                 proof.describe(self, report), self.hosts, lambda: self._verify(proven, active)
             )
         return self.outlook(proven)
+
+    def _end_stop(self, report: Report, host: str) -> str | None:
+        """With an ``lsb:`` or ``systemd:`` agent, Pacemaker has the stopped service on no host."""
+        line = f"end the stop by hand: Pacemaker starts {self.resource}"
+        with self.watching(report) as proven:
+            self.take(
+                line,
+                [host],
+                lambda: self.master.need([host], "cmha_restart.end_stop", self.resource),
+            )
+            self.take(proof.describe(self, report), self.hosts, lambda: self._await(proven, host))
+        return self.outlook(proven)
+
+    def _await(self, proven: Any, host: str) -> None:
+        proven.demand(self.wait_for_service(proven, host), is_restarted=True)
 
     def _refuse_unless_it_starts(self, report: Report, lead: str, node: str) -> None:
         try:

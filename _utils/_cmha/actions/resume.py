@@ -7,11 +7,18 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any
 
-from _cmha.actions import advice, paused_pair, proof, rejoin
+from _cmha.actions import advice, proof, rejoin, restart
 from _cmha.actions.first_start import FirstStart
 from _cmha.actions.paused_pair import PlannedWork, find_change, stop_service
 from _cmha.actions.stepwise import Outcome, Report
-from _cmha.checks import next_start, outlook, package_change, resume_host, service_state
+from _cmha.checks import (
+    next_start,
+    outlook,
+    package_change,
+    resume_host,
+    service_state,
+    work_in_pause,
+)
 from _cmha.checks import pause as pause_checks
 from _cmha.checks.resume_host import Choice
 from _cmha.checks.service_state import Phase
@@ -40,6 +47,9 @@ class Resume(PlannedWork):
         self._rejoining: list[str] = []
         # The step that ends the pause
         self._ending = ""
+        # What the mark of the pause says, where it is a person's
+        self._change: package_change.Change | None = None
+        self._has_started = False
 
     def resume(self, report: Report) -> str | None:
         if self._is_cluster_stopped(report) and (remembered := known_pause.load(*self.memory)):
@@ -91,23 +101,39 @@ class Resume(PlannedWork):
         self._refuse_what_no_step_cures(report)
         # an orchestration's maintenance mode ends only by force, and is no time for an upgrade
         change = find_change(self, report, host) if report["maintenance"] != "cmha" else None
+        self._change = change
         if change and change.why_apply:
             report = self._apply_state(report, change)
         is_upgraded = bool(change and change.is_new_version)
-        has_failed = service_state.read(report["service"]).phase is Phase.FIRST_START_FAILED
-        needs_first_start = (is_upgraded or has_failed) and self.pair["role"] == "server"
-        new_server = change if needs_first_start else None
-        report = self._rejoin_rebooted_host(report, host, new_server)
+        is_new_server = is_upgraded and self.pair["role"] == "server"
+        report = self._rejoin_rebooted_host(report, host, change if is_new_server else None)
         self._note_outsiders(report)
-        if new_server:
-            starter = self._start_first(report, host, new_server)
-            if starter and not self.confirm:
-                line = f"end {_name_mode(report)}: {self.resource} stays on {starter}"
-                self.steps += [line, proof.describe(self, report)]
+        choice = self._choose_first_start(report, change, is_new_server) if change else None
+        if change and choice and self._start_first(report, host, change, choice):
+            if not self.confirm:
+                then = self._what_follows([choice.node], self._foresee(host), [], is_due=True)
+                self.steps += [f"end {_name_mode(report)}: {then}", proof.describe(self, report)]
                 return None
-            report = self.health() if self.confirm else report
-        choice = self._choose_host(report, change.holder) if change else None
+            report = self.health()
         return self._end_pause(report, host, is_upgraded, choice)
+
+    def _choose_first_start(
+        self, report: Report, change: package_change.Change, is_new_server: bool
+    ) -> Choice | None:
+        """``None`` where a service runs that needs no watching. An upgrade begins on the holder, which a
+        package may have started already."""
+        service = report["service"]
+        if service["seen"]:
+            has_failed = service_state.read(service).phase is Phase.FIRST_START_FAILED
+            is_first = (
+                is_new_server or has_failed or (change.stop and self.pair["role"] == "server")
+            )
+            return Choice(service["seen"][0]) if is_first else None
+        if is_new_server and not _is_off(report, change.holder):
+            return Choice(change.holder)
+        if is_new_server:
+            return Choice(self.peer_of(change.holder), f"{change.holder} is down")
+        return self._choose_host(report, change.holder)
 
     def _finish(self, report: Report, host: str) -> str | None:
         """Of a pair that isn't paused."""
@@ -115,6 +141,8 @@ class Resume(PlannedWork):
         if self.confirm and self.master.need([host], "cmha_pause.end")[host]:
             marker = "the leftover marker of a pause that was ended manually"
             self.note_done(f"remove {marker}", f"removed {marker}")
+        if "stopped_by_hand" in report["service"]:
+            return self._end_stop_by_hand()
         codes = {each.code for each in report["findings"]}
         is_starting = service_state.read(report["service"]).phase is Phase.STARTING
         if not (self.with_site and (is_starting or "service-in-transition" in codes)):
@@ -127,6 +155,21 @@ class Resume(PlannedWork):
             wait = partial(self._wait_for_start, proven, host)
             self.do(line, f"waited for {self.resource} to start", self.hosts, wait)
         return f"{self.resource} is running" if self.confirm else None
+
+    def _end_stop_by_hand(self) -> str | None:
+        done = restart.restart(
+            self.memory[0], self.site, self.pair, confirm=self.confirm, force=bool(self.force)
+        )
+        for line in done["steps"]:
+            self.note_done(line, line)
+        if any(each.code == Interrupted.code for each in done.get("findings", ())):
+            raise Interrupted(done["error"])
+        if done["error"]:
+            raise HostError(done["error"], findings=done["findings"])
+        if not self.confirm:
+            return None
+        self.note_state(self.health())
+        return str(done["next"])
 
     def _wait_for_start(self, proven: Any, host: str) -> None:
         self.wait_for_service(proven, host)
@@ -236,25 +279,27 @@ class Resume(PlannedWork):
             if hosts := [each for each in outside if each in report["silent"]]:
                 self.more["silent"] = hosts
 
-    def _start_first(self, report: Report, host: str, change: package_change.Change) -> str | None:
-        """Returns the node of the first start; ``None`` where ``force`` has to do without one."""
-        service = report["service"]
-        if _is_off(report, change.holder):
-            change = change._replace(holder=self.peer_of(change.holder))
-        node = service["seen"][0] if service["seen"] else change.holder
-        if len(service["seen"]) > 1 or not crm_mon.is_in(report["nodes"][node]):
-            self._refuse(self._obstacles(report, host, []))
-            self._refuse([] if service["seen"] else [self._find_holder_outside(node)])
-            self._leave_first_start_to_pacemaker(report)
-            return None
-        starter, holder = self.host_of[node], self.host_of[change.holder]
-        self._refuse(self._obstacles(report, host, [], starter, holder))
+    def _start_first(
+        self, report: Report, host: str, change: package_change.Change, choice: Choice
+    ) -> bool:
+        """Returns ``False`` where the start has to be left to Pacemaker."""
+        service, node = report["service"], choice.node
+        is_new_server = change.is_new_version and self.pair["role"] == "server"
+        if not self._can_start_first(report, change, node):
+            self._refuse(self._obstacles(report, host, [], choice=choice))
+            if is_new_server:
+                self._refuse([] if service["seen"] else [self._find_holder_outside(node)])
+            self._leave_first_start_to_pacemaker(report, host, is_new_server)
+            return False
+        starter = self.host_of[node]
+        holder = starter if choice.why else self.host_of[change.holder]
+        self._refuse(self._obstacles(report, host, [], starter, holder, choice=choice))
         if service["answers"].get(node) and package_change.has_changed_since_start(
             self.pair, report, node
         ):
             text = (
                 f"{self.resource} on {node} has not been restarted since its packages changed, so "
-                "its next start upgrades the database"
+                "its next start would upgrade the database, and the start guard refuses that after a crash"
             )
             advice = (
                 f"To upgrade it now, run {pause_checks.stop_of_site(self.site)}, and resume again"
@@ -264,22 +309,53 @@ class Resume(PlannedWork):
             )
         if not service["seen"]:
             self._warn_of_start(report, node)
-        if self.confirm and change.is_new_version:
+        if self.confirm and is_new_server:
             self._attempt(partial(self.master.need, [host], "cmha_pause.note_change", node))
-        self._release(report)
-        if not service["seen"] and set(service["nodes"]) - {node}:  # the start guard would refuse
-            self._tell_pacemaker(host, f"that {self.resource} is stopped")
-        self._start_and_wait(report, node, change)
+        if not service["seen"]:
+            self._stop_what_is_unseen(report)
+            self._clear_the_way(report, host, choice)
+            if self.confirm and self.force:
+                self._attempt(partial(self.force_next_start, report, node))
+        self._start_and_wait(report, choice, change)
+        self._has_started = not service["seen"]
         self._tell_pacemaker(host, f"where {self.resource} runs")
-        return node
+        return True
 
-    def _leave_first_start_to_pacemaker(self, report: Report) -> None:
-        """The mark of the pause is the only record that the new version is meant, and it is about to go."""
-        if not report["service"]["seen"]:
-            text = (
-                f"Pacemaker makes the first start of the new {self.resource}, and may end it if "
-                "the upgrade of the database takes long"
+    def _can_start_first(self, report: Report, change: package_change.Change, node: str) -> bool:
+        """Beside a holder that may be on, only Pacemaker starts, which fences it first."""
+        state, holder = report["nodes"][node], change.holder
+        if report["service"]["seen"]:
+            return len(report["service"]["seen"]) == 1 and bool(crm_mon.is_in(state))
+        may_be_on = report["nodes"][holder] == "silent" and not _is_off(report, holder)
+        is_ready = state == "online" or (change.is_new_version and crm_mon.is_in(state))
+        return bool(is_ready) and not may_be_on
+
+    def _clear_the_way(self, report: Report, host: str, choice: Choice) -> None:
+        """The start guard refuses while Pacemaker lists the service on the peer."""
+        peer = self.peer_of(choice.node)
+        if peer in report["service"]["nodes"]:
+            self._tell_pacemaker(host, f"that {self.resource} is stopped")
+        if (
+            self.confirm
+            and choice.why
+            and report["others"]
+            and crm_mon.is_in(report["nodes"][peer])
+        ):
+            there = [self.host_of[peer]]
+            self._attempt(
+                partial(self.master.need, there, "cmha_pause.stop_dependencies", self.resource)
             )
+
+    def _leave_first_start_to_pacemaker(
+        self, report: Report, host: str, is_new_server: bool
+    ) -> None:
+        """The mark of the pause is the only sign that the new version is meant, and it is about to go."""
+        if self.confirm and not report["service"]["seen"]:
+            self._attempt(partial(self.force_next_start, report, self.name_of[host]))
+        if not is_new_server:
+            return
+        if not report["service"]["seen"]:
+            text = f"Pacemaker makes the first start of the new {self.resource}, outside the pause"
             self.steps += self.warn_of(Finding("first-start-at-risk", WARNING, text))
         installed = [each.get("cloudera", {}) for each in report["hosts"].values()]
         is_agreed = all(each == installed[0] for each in installed)
@@ -296,26 +372,29 @@ class Resume(PlannedWork):
         line, past = f"tell Pacemaker {what}", f"told Pacemaker {what}"
         self._attempt(lambda: self.do(line, past, [host], probe))
 
-    def _start_and_wait(self, report: Report, node: str, change: package_change.Change) -> None:
+    def _start_and_wait(
+        self, report: Report, choice: Choice, change: package_change.Change
+    ) -> None:
         """Not even ``force`` hands a server to Pacemaker that may still be starting."""
-        service, there, first = report["service"], [self.host_of[node]], FirstStart(self, node)
+        service, node = report["service"], choice.node
+        there, first = [self.host_of[node]], FirstStart(self, node, change.stop)
         try:
             if not service["seen"]:
-                line = f"start {self.resource} on {node}: the pair is still paused"
-                self.do(
-                    line,
-                    f"started {self.resource} on {node}, still in the pause",
-                    there,
-                    first.start,
+                what, why = (
+                    f"{self.resource} on {node}",
+                    f", because {choice.why}" if choice.why else "",
                 )
-            if not service["answers"].get(node):
-                version = f" {change.now}" if change.now else ""
-                line = (
-                    f"wait for the first start of {self.resource}{version} on {node}: it may upgrade the "
-                    "database, which can take a long time"
-                )
-                past = f"waited for the first start of {self.resource}{version} on {node}"
-                self.do(line, past, there, first.wait)
+                line = f"start {what}: the pair is still paused"
+                line += f". It starts there{why}" if why else ""
+                with self._telling_choice_at_error(choice):
+                    self.do(line, f"started {what}, still in the pause{why}", there, first.start)
+            if self.pair["role"] == "server" and not service["answers"].get(node):
+                version = f" {change.now}" if change.now and change.is_new_version else ""
+                what = f"the first start of {self.resource}{version} on {node}"
+                line = f"wait for {what}"
+                if change.is_new_version:
+                    line += ": it may upgrade the database, which can take a long time"
+                self.do(line, f"waited for {what}", there, first.wait)
         except HostError as error:
             if not first.has_failed:
                 self.more["next"] = (
@@ -340,6 +419,11 @@ class Resume(PlannedWork):
             self.more["next_steps"] = pause_checks.list_way_back(self.site, change.before)
         else:
             lines.append("Fix the cause and repeat this command")
+        if first and not change.is_new_version:
+            lines.append(
+                "If no restore is under way, force=True leaves the start to Pacemaker, which also tries "
+                "the other host"
+            )
         self.more["next"] = ". ".join(lines)
 
     def _name_command(self) -> str:
@@ -363,22 +447,21 @@ class Resume(PlannedWork):
     ) -> str | None:
         service, effects = report["service"], self._foresee(host)
         obstacles = self._obstacles(report, host, effects, choice=choice)
+        # so far it has run nowhere, and a move loses nothing
+        if self._has_started and not is_upgraded:
+            obstacles = [each for each in obstacles if each.code != "resume-would-interrupt"]
         self._refuse(obstacles)
         self.managed.before = known_pause.load_hosts(*self.memory)
         if obstacles or not all(crm_mon.is_in(report["nodes"][node]) for node in service["seen"]):
             self.steps += self.warn_of(*self.managed.look_before_stop(report))
-        if choice and report["nodes"][choice.node] != "online":
-            choice = None
-        if choice:
-            self._warn_of_start(report, choice.node)
-        with self._telling_choice_at_error(choice), self.watching(report) as proven:
-            self._release(report)
+        with self.watching(report) as proven:
             self._stop_what_is_unseen(report)
-            self._tell_where_it_is(report, host, choice)
+            self._tell_where_it_is(report, host)
             mode = _name_mode(report)
-            line = f"end {mode}: {self._what_follows(service['seen'], effects, obstacles, choice)}"
-            self._ending = line
-            self.do(line, f"ended {mode}", [host], partial(self._end, report, host, choice))
+            self._ending = line = (
+                f"end {mode}: {self._what_follows(service['seen'], effects, obstacles)}"
+            )
+            self.do(line, f"ended {mode}", [host], partial(self._end, host))
             # it may wait for a person who says that the host is off, and who needs the site's lock
             if self._may_wait_for_fencing(report):
                 self.state = None
@@ -394,7 +477,7 @@ class Resume(PlannedWork):
 
     @contextlib.contextmanager
     def _telling_choice_at_error(self, choice: Choice | None) -> Iterator[None]:
-        """Also after Ctrl-C, Pacemaker goes on with the start, and no later screen knows the reason."""
+        """Also after Ctrl-C, the host goes on with the start, and no later screen knows the reason."""
         try:
             yield
         except HostError:
@@ -409,33 +492,9 @@ class Resume(PlannedWork):
             report["nodes"].get(each) == "silent" and not _is_off(report, each) for each in nodes
         )
 
-    def _end(self, report: Report, host: str, choice: Choice | None) -> None:
-        if choice and _has_two_hosts(report):
-            self._end_and_start(report, choice)
-        else:
-            self.master.need([host], "cmha_pause.end")
+    def _end(self, host: str) -> None:
+        self.master.need([host], "cmha_pause.end", self._change.stop if self._change else None)
         known_pause.forget(*self.memory)
-
-    def _end_and_start(self, report: Report, choice: Choice) -> None:
-        # the peer outlives a crash of the starting host, and then removes the constraint
-        peer, probes = (
-            self.host_of[self.peer_of(choice.node)],
-            self._ends_with_probe(report, choice),
-        )
-        arguments = (self.resource, choice.node, self.pair["timeouts"]["started"], probes)
-        try:
-            with self.showing_what_is_awaited(peer):
-                paused_pair.call_after_sync(self, peer, "cmha_pause.end_and_start", *arguments)
-        except HostError as error:
-            if probes and not isinstance(error, Interrupted) and self._is_still_paused(peer):
-                self._refuse(error.findings)
-            raise
-        if probes:
-            self.note_done(*self._name_probe(report))
-
-    def _is_still_paused(self, host: str) -> bool:
-        mode = self.master.ask([host], "cmha_maintenance.status")[host]
-        return not isinstance(mode, HostError) and bool(mode["on"])
 
     def _tell_where(self, report: Report, choice: Choice | None) -> None:
         """``report`` is the look after the start."""
@@ -443,11 +502,12 @@ class Resume(PlannedWork):
         nodes = service_state.read(report["service"]).nodes
         if not choice or len(nodes) != 1:
             return
-        (node,), why = nodes, choice.why
-        if node != choice.node:
+        started = f"Pacemaker started {self.resource} on {nodes[0]}"
+        if nodes[0] != choice.node:
             why = resume_host.explain_other_host(report, choice.node)
-        started = f"Pacemaker started {self.resource} on {node}"
-        self.complete(self._ending, f"{started}, because {why}" if why else started)
+            self.complete(self._ending, f"{started}, because {why}")
+        elif choice.why and not self._has_started:
+            self.complete(self._ending, f"{started}, because {choice.why}")
 
     def _forget(self, remembered: Pause) -> str | None:
         """No cluster runs. A host that was out when the pause began knows nothing of it."""
@@ -455,12 +515,6 @@ class Resume(PlannedWork):
         past = f"ended {_name_pause(remembered)}, which was recorded on this master"
         self.do(line, past, [], lambda: known_pause.forget(*self.memory))
         return f"no cluster runs; see {commands.recover(self.site)}" if self.confirm else None
-
-    def _release(self, report: Report) -> None:
-        """A host outside the cluster keeps the pause in its saved CIB, and may be its holder."""
-        outside = [host for host in self.hosts if report["nodes"][self.name_of[host]] == "stopped"]
-        if self.confirm and outside:
-            self.master.ask(outside, "cmha_pause.release")
 
     def _stop_what_is_unseen(self, report: Report) -> None:
         """What Pacemaker can't see, it would start a second time."""
@@ -474,16 +528,11 @@ class Resume(PlannedWork):
                 what = f"any remaining processes of {self.resource} on {node}"
                 self.do(f"stop {what}", f"stopped {what}", there, partial(self._attempt, stop))
 
-    def _tell_where_it_is(self, report: Report, host: str, choice: Choice | None) -> None:
+    def _tell_where_it_is(self, report: Report, host: str) -> None:
         """Else Pacemaker's first monitor would fail, which counts against the host."""
         service = report["service"]
-        is_known = service["seen"] and service["seen"] == service["nodes"]
-        if not is_known and not (self.confirm and self._ends_with_probe(report, choice)):
+        if not service["seen"] or service["seen"] != service["nodes"]:
             self.do(*self._name_probe(report), [host], partial(self._probe, report, host))
-
-    def _ends_with_probe(self, report: Report, choice: Choice | None) -> bool:
-        """Whether the job that ends the pause also probes. ``force`` has to get past a probe that fails."""
-        return bool(choice) and _has_two_hosts(report) and not self.force
 
     def _name_probe(self, report: Report) -> tuple[str, str]:
         """The step, and its past tense."""
@@ -532,6 +581,9 @@ class Resume(PlannedWork):
         found += pause_checks.find_obstacles_to_resume(
             self.place, report, *first_start, passed_over=passed_over
         )
+        if choice and self._change and not report["service"]["seen"]:
+            starter = self.host_of[choice.node]
+            found += work_in_pause.find_unmeant(report, starter, self._change.differed)
         if self.is_server_due:
             found = [each for each in found if each.code not in _WHILE_SERVER_IS_DOWN]
         # a scheduler that fails names no effects either
@@ -557,20 +609,16 @@ class Resume(PlannedWork):
         seen: list[str],
         effects: list[dict[str, str]],
         obstacles: list[Finding],
-        choice: Choice | None,
+        is_due: bool = False,
     ) -> str:
+        """``is_due``: in a dry run, the first start has yet to come."""
         if obstacles:
             own = f"Pacemaker manages {self.resource} again"
         elif seen:
             own = f"{self.resource} stays on {seen[0]}"
-        elif choice:
-            why = f", because {choice.why}" if choice.why else ""
-            own = f"Pacemaker starts {self.resource} on {choice.node}{why}"
         else:
             own = f"Pacemaker starts {self.resource}"
-        if (
-            choice
-        ):  # the forecast knows nothing of that choice, so its hosts for what starts may be wrong
+        if is_due:  # the forecast knows nothing of it, so its hosts for what starts may be wrong
             effects = [each for each in effects if each["action"] != "Start"]
         others = [crm_simulate.described(each) for each in effects if each["what"] != self.resource]
         return f"{own}. Also: {', '.join(others)}" if others else own
@@ -580,7 +628,9 @@ class Resume(PlannedWork):
         try:
             node = self.wait_for_service(proven, host)
             # a person or a package may have started the service that the pause has stopped
-            is_restarted = is_upgraded or not before or self.managed.before is not None
+            is_restarted = (
+                is_upgraded or self._has_started or not before or self.managed.before is not None
+            )
             is_passed_over = choice and choice.why
             proven.demand(
                 node,
@@ -589,7 +639,7 @@ class Resume(PlannedWork):
             )
         except HostError as error:
             raise error.retold(f"the pause has ended, but {error}") from None
-        if before and [node] != before and not self.force:
+        if before and [node] != before and not self.force and not self._has_started:
             text = f"the pause has ended, and {self.resource} has moved from {before[0]} to {node}"
             raise HostError.of(
                 Finding("service-misplaced", ERROR, text, "see salt-run cmha.status")
@@ -645,10 +695,6 @@ def _is_off(report: Report, node: str) -> bool:
 
 def _name_pause(pause: Pause) -> str:
     return f"the pause that {pause['by'] or 'somebody'} began"
-
-
-def _has_two_hosts(report: Report) -> bool:
-    return all(each == "online" for each in report["nodes"].values())
 
 
 def _name_mode(report: Report) -> str:

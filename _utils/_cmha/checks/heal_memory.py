@@ -46,7 +46,7 @@ class Cluster:
     failures
         By node, the worst one of the service and of what it can't run without.
     is_stopped_by_hand
-        Such a stop holds on this node, though Pacemaker has the service started here.
+        Such a stop holds, though Pacemaker may list the service as started.
     """
 
     here: str

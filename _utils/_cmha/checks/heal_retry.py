@@ -95,7 +95,7 @@ def _has_no_failure(view: View) -> Decision | None:
 def _is_held(view: View) -> Decision | None:
     """After a stop that has failed, the service may still be on the peer."""
     cluster = view.cluster
-    is_blocked = cluster.has_failed("stop", cluster.peer)
+    is_blocked = cluster.has_failed("stop", cluster.peer) or cluster.is_stopped_by_hand
     if is_blocked or not cluster.is_managed or not view.own_node.suits_database:
         return Decision(State.HELD)
     return None

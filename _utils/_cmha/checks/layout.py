@@ -1,6 +1,6 @@
 """
-What a failover would leave behind, though the service would start: data on one host, and whoever names one
-host as the server. Pure; ``cloudera/needs_layout.py`` has the facts.
+What a failover would leave behind, though the service would start: stores that nobody checks, and whoever
+names one host as the server. Pure; ``cloudera/needs_layout.py`` has the facts.
 
 No finding here is a fault of a host. So none reaches the gate, and none causes or prevents a mount, a start
 or a move.
@@ -12,28 +12,18 @@ import itertools
 import json
 import re
 import time
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple, cast
 
 from _cmha.checks import roles, standby
-from _cmha.cloudera import disks, faults_of_directories, needs_agent, needs_layout, needs_server
+from _cmha.cloudera import faults_of_stores, needs_agent, needs_layout
 from _cmha.cloudera.inspected_host import Host
 from _cmha.util import commands
 from _cmha.util.findings import WARNING, Concern, Finding, only_host
-from _cmha.util.host_facts import ClouderaFacts, Fitness, Store, Tie
-from _cmha.util.mounts import is_within
+from _cmha.util.host_facts import ClouderaFacts, Fitness, Tie
 
 Pair = Mapping[str, Any]
 
-_LOSSES = {
-    needs_server.DIRECTORY: "the server's files, such as command results and the "
-    "Auto-TLS certificate authority",
-    "/var/lib/cloudera-host-monitor": "Host Monitor's history",
-    "/var/lib/cloudera-service-monitor": "Service Monitor's history",
-    "/var/lib/cloudera-scm-eventserver": "Event Server's events",
-    "/var/lib/cloudera-scm-headlamp": "Reports Manager's index",
-    "/var/lib/cloudera-scm-navigator": "Navigator's metadata",
-}
 _MOST_NAMED = 3
 
 
@@ -57,8 +47,6 @@ def judge(pair: Pair, facts: Mapping[str, ClouderaFacts]) -> Verdict:
             verdict.warnings.extend(_stray_roles(host))
         elif needs_layout.STORES not in skipped:
             verdict.warnings.extend(_unwatched_stores(pair, host))
-    if len(hosts) == 2 and all("layout" in each.needs for each in hosts):
-        verdict.warnings.extend(_local_data(*hosts))
     return verdict
 
 
@@ -88,16 +76,13 @@ def _inspect(facts: Mapping[str, ClouderaFacts]) -> list[Host]:
 
 
 def _unwatched_stores(pair: Pair, host: Host) -> Iterator[Finding]:
-    """One finding for all, since they need one line in pillar."""
+    """One finding for all, since they need one line in pillar. One that is local is a fault of the
+    standby."""
     directories = host.needs["directories"]
-    if any(each["error"] for each in directories.values()):
-        return  # a directory that hangs may be a link to the store
     unwatched = [
         (role, store["path"])
-        for role, its in sorted(host.layout["roles"].items())
-        for store in its["stores"]
-        if not host.is_mounted_by_cluster(store["path"], store["real"])
-        and not any(_holds(path, each["real"], store) for path, each in directories.items())
+        for role, store in faults_of_stores.list_unwatched(host)
+        if not store.get("is_local")
     ]
     if not unwatched:
         return
@@ -117,72 +102,11 @@ def _unwatched_stores(pair: Pair, host: Host) -> Iterator[Finding]:
     yield finding.concerning(Concern.MOVE)
 
 
-def _holds(path: str, real: str, store: Store) -> bool:
-    """To watch a directory says nothing of another mount below it."""
-    if store["path"] == path:
-        return True
-    return is_within(store["real"], real) and is_within(real, store["mount"])
-
-
 def _as_yaml(path: str) -> str:
     """Jinja reads a pillar file first, and has to find nothing in a path."""
     if re.fullmatch(r"[\w/.-]+", path):
         return path
     return json.dumps(path, ensure_ascii=False).replace("{", r"\x7b")
-
-
-def _local_data(host: Host, peer: Host) -> Iterator[Finding]:
-    for path in sorted({*host.layout["local_data"], *peer.layout["local_data"]}):
-        if not _is_local_on_both(path, host, peer) or _is_given_up(path, [host, peer]):
-            continue
-        holders = [each.name for each in (host, peer) if path in each.layout["local_data"]]
-        text = (
-            f"{path} has data on {' and '.join(holders)}, and is local on both hosts, so a failover "
-            f"loses {_name_loss(path, [host, peer])}"
-        )
-        advice = (
-            "copy the data to shared storage while the service is stopped, and mount that storage on both "
-            "hosts"
-        )
-        finding = Finding(
-            "data-not-shared", WARNING, text, advice, only_host(holders), subject=path
-        )
-        yield finding.concerning(Concern.MOVE)
-
-
-def _name_loss(path: str, hosts: Collection[Host]) -> str:
-    inside = " and ".join(sorted(_find_roles_inside(path, hosts)))
-    return _LOSSES.get(path, f"the data of {inside}" if inside else "that data")
-
-
-def _find_roles_inside(path: str, hosts: Collection[Host]) -> set[str]:
-    return {
-        role
-        for host in hosts
-        for role, its in host.layout["roles"].items()
-        if any(is_within(each["real"], host.directories[path]["real"]) for each in its["stores"])
-    }
-
-
-def _is_local_on_both(path: str, host: Host, peer: Host) -> bool:
-    own, other = (each.usable_directories().get(path) for each in (host, peer))
-    if not own or not other:
-        return False
-    if any(each["source"] and not each.get("disk") for each in (own, other)):
-        return False
-    points = [each.layout["local_data"].get(path, "/") for each in (host, peer)]
-    if any(point in disks.OF_THE_SYSTEM for point in points):
-        return True
-    # a mount above the directory may be shared by means that cmha doesn't know
-    inodes = {top["inode"] for each in (own, other) if (top := each.get("entries", {}).get("."))}
-    return len(inodes) > 1 or faults_of_directories.show_the_same(own, other, host.now) is False
-
-
-def _is_given_up(path: str, hosts: Collection[Host]) -> bool:
-    """Whether the roles of a usual directory keep their data elsewhere now."""
-    known = {role for host in hosts for role, its in host.layout["roles"].items() if its["stores"]}
-    are_known = bool(known.intersection(needs_agent.ROLE_DIRECTORIES.get(path, ())))
-    return are_known and not _find_roles_inside(path, hosts)
 
 
 def _missing_parcels(facts: Mapping[str, Fitness]) -> Iterator[Finding]:

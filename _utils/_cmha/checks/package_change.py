@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any, NamedTuple
 
 from _cmha.cib.pause_mark import Notes
@@ -22,6 +22,9 @@ class Change(NamedTuple):
     is_new_version: bool
     # Why the hosts need the state cmha, or None
     why_apply: str | None
+    # As in ``pause_mark``
+    stop: str = ""
+    differed: Collection[str] = ()
 
 
 def list_versions(report: Report) -> dict[str, str]:
@@ -57,9 +60,8 @@ def find(pair: Pair, report: Report, notes: Notes, holder: str, last_served: str
     elif any(pair["service"] in at_boot for at_boot in report["at_boot"].values()):
         # as after packages were upgraded and downgraded again
         why_apply = f"{pair['service']} is enabled at boot"
-    return Change(
-        holder, before.get(holder, ""), installed.get(holder, ""), is_new_version, why_apply
-    )
+    versions = before.get(holder, ""), installed.get(holder, "")
+    return Change(holder, *versions, is_new_version, why_apply, notes["stop"], notes["differed"])
 
 
 def has_changed_since_start(pair: Pair, report: Report, node: str) -> bool:

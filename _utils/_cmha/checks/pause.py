@@ -26,6 +26,8 @@ _DANGEROUS = ("service-state-unknown", "split-brain", "sbd-unfit")
 _DURING_FIRST_START = (
     *_NOT_RUNNING, "service-not-answering", "service-state-unknown", "first-start-failed",
 )  # fmt: skip
+# These speak against a move, and a resume makes none
+_OF_A_MOVE = ("data-not-shared", "store-not-watched")
 # One finding tells these of both hosts
 _OF_THE_PAIR = ("cloudera-version-mismatch", "server-down")
 
@@ -208,6 +210,8 @@ def _of_unfit_hosts(report: Report, passed_over: str | None) -> Iterator[Finding
     for host, fitness in report["fitness"].items():
         for each in fitness["findings"]:
             counts = each.severity == ERROR and host != passed_over
+            if each.code in _OF_A_MOVE:
+                counts = False
             if each.code == "server-down":  # roles that run need none
                 counts = not report["service"]["seen"]
             if not counts and each.code != "cloudera-version-mismatch":

@@ -20,7 +20,6 @@ from _cmha.checks import (
     preflight_salt,
     standby,
     status_guard,
-    status_heal,
     stop_by_hand,
     takeover,
 )
@@ -672,7 +671,6 @@ _CHECKS = (
     _Check("firewall at boot", _NEVER, _rules_that_a_boot_forgets),
     _Check("firewall at boot", _NEVER, _rules_that_nothing_loads),
     _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
-    _Check("self heal", _NEVER, lambda case: status_heal.find_unasked(case.facts)),
     _Check("start guard", _NEVER, lambda case: status_guard.advise(case.facts)),
     _Check("hold", _NEVER, lambda case: stop_by_hand.find_impossible(case.facts)),
     _Check("rival states", _NEVER, lambda case: preflight_salt.find_rivals(case.facts)),

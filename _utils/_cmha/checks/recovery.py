@@ -596,7 +596,8 @@ def _start_in_pause(pair: Situation, built: list[Node]) -> Decision:
     """A cluster that has the pause in its CIB starts nothing, and ``cmha.resume`` needs that cluster. Of two
     CIBs the newer one counts. A host that was out when the pause began would start the service."""
     idle = [each for each in built if each.name != pair.known.patching]
-    if len(idle) == len(pair.nodes):
+    # where the disks were full, only the master knows of the pause
+    if len(idle) == len(pair.nodes) and any(each.saved.is_paused for each in idle):
         return _start_together(pair, idle)
     for node in idle:
         if node.saved.is_paused:

@@ -30,7 +30,7 @@ def choose(pair: Pair, report: Report, holder: str) -> Choice:
 
 
 def explain_other_host(report: Report, chosen: str) -> str:
-    """Why Pacemaker hasn't started the service on that node, by a report made afterwards."""
+    """Why Pacemaker hasn't left the service on that node, by a report made afterwards."""
     failures = [crm_mon.failure(each) for each in report["failures"] if each["node"] == chosen]
     if failures:
         return f"{join(failures)}; see {crm_mon.logs(report['service']['resource'])} on {chosen}"

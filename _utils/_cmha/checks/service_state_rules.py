@@ -13,6 +13,7 @@ from typing import Any
 
 from _cmha.checks import last_served, package_change, roles, status_fencing, status_service
 from _cmha.checks.service_state import Phase, ServiceState
+from _cmha.cib import pause_mark
 from _cmha.cib.pause_mark import Notes
 from _cmha.util.host_facts import Health, UnitRun
 
@@ -147,7 +148,7 @@ class _Look:
     def _is_upgrading(self, node: str) -> bool:
         if not self._is_paused or self._pair["role"] != "server":
             return False
-        notes: Notes = {"holder": node, "versions": {}, "has_changed": False}
+        notes: Notes = {**pause_mark.decode_notes(""), "holder": node}
         if self._mark:
             notes["versions"] = self._mark["versions"]
             notes["has_changed"] = self._mark["has_changed"]

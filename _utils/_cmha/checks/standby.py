@@ -11,6 +11,7 @@ from _cmha.checks import roles, site_server
 from _cmha.cloudera import database as scm_database
 from _cmha.cloudera import fitness, needs_agent
 from _cmha.cloudera.inspected_host import Host
+from _cmha.util import commands
 from _cmha.util.findings import ERROR, WARNING, Finding
 from _cmha.util.host_facts import ClouderaFacts, Fitness
 
@@ -20,6 +21,8 @@ Facts = Mapping[str, ClouderaFacts]  # by minion id
 
 # By a finding's code, the word in preflight:skip that ends its check
 _ITEMS = {**{item.code: item.name for item in fitness.ITEMS}, "server-down": site_server.ITEM}
+# These stop a pair that has no cluster yet, also where its service already runs on one host
+_LOSE_DATA = ("data-not-shared", "store-not-watched", "disk-in-fstab")
 
 
 def judge_hosts(
@@ -28,10 +31,7 @@ def judge_hosts(
     """The field ``fitness`` of a report. ``lacks`` is what stands against the service on any host;
     ``active`` has the hosts where the service is."""
     skipped = _skipped(pair, lacks)
-    found = {
-        host: [*lacks, *_judge(pair, facts, host, skipped, is_active=host in active)]
-        for host in facts
-    }
+    found = {host: [*lacks, *_judge(pair, facts, host, skipped, active)] for host in facts}
     return {
         host: {"fit": not _certain(findings), "findings": findings}
         for host, findings in found.items()
@@ -91,8 +91,8 @@ def find_last_start(
         return None
     active, other = sorted(facts, key=lambda each: each not in running)
     skipped = _skipped(pair, lacks)
-    of_active = _certain(_judge(pair, facts, active, skipped, compare=False, is_active=True))
-    of_standby = _certain(_judge(pair, facts, other, skipped)) if of_active else []
+    of_active = _certain(_judge(pair, facts, active, skipped, [active], compare=False))
+    of_standby = _certain(_judge(pair, facts, other, skipped, [active])) if of_active else []
     if not of_standby:
         return None
     alike = [
@@ -131,15 +131,22 @@ def find_running_hosts(pair: Pair, facts: Mapping[str, Fitness]) -> set[str]:
 
 
 def is_new(pair: Pair, facts: Mapping[str, Fitness]) -> bool:
-    has_cluster = any(each["cluster"]["is"] == "this pair" for each in facts.values())
-    return not has_cluster and not find_running_hosts(pair, facts)
+    return not _has_cluster(facts) and not find_running_hosts(pair, facts)
+
+
+def _has_cluster(facts: Mapping[str, Fitness]) -> bool:
+    return any(each["cluster"]["is"] == "this pair" for each in facts.values())
 
 
 def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> list[Finding]:
-    """A fault stops only a new pair. One that exists needs its orchestration, whatever its standby lacks;
+    """Most faults stop only a new pair. One that exists needs its orchestration, whatever its standby lacks;
     ``joiners.py`` has the exception."""
     active = find_running_hosts(pair, facts)
-    found = _of_pair(pair, facts, active, pair["preflight"].get("skip", ()))
+    # before it has a cluster, a pair would lose the data of either host
+    is_built = _has_cluster(facts)
+    found = _of_pair(
+        {**pair, "is_unbuilt": not is_built}, facts, active, pair["preflight"].get("skip", ())
+    )
     # the check `database` compares them
     if all(map(scm_database.of_answer, facts.values())):
         found = [each for each in found if each.code != "database-mismatch"]
@@ -157,7 +164,10 @@ def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> list[Finding
         found = [each for each in found if each.with_severity(WARNING) not in told]
         found.insert(0, replace(finding, advice=advice))
     return [
-        each.with_severity(WARNING) if exists or each.code in awaited else each for each in found
+        each
+        if each.code not in awaited and (not exists or (each.code in _LOSE_DATA and not is_built))
+        else each.with_severity(WARNING)
+        for each in found
     ]
 
 
@@ -169,12 +179,13 @@ def _skipped(pair: Pair, lacks: Sequence[Finding]) -> list[str]:
 def _of_pair(
     pair: Pair, facts: Facts, active: Collection[str], skipped: Collection[str]
 ) -> list[Finding]:
-    """A difference is told once: as the standby's fault, where there is a standby."""
+    """A difference is told once: as the standby's fault, or else as that of the host that would refuse."""
     found: list[Finding] = []
-    for host in sorted(facts, key=lambda each: each in active):
-        own = _judge(pair, facts, host, skipped, compare=False)
+    refusing = {host for host, each in facts.items() if _has_differences(each)}
+    for host in sorted(facts, key=lambda each: (each in active, each not in refusing)):
+        own = _judge(pair, facts, host, skipped, active, compare=False)
         told = {(each.code, each.subject, each.severity) for each in found}
-        findings = own if host in active else _judge(pair, facts, host, skipped)
+        findings = own if host in active else _judge(pair, facts, host, skipped, active)
         found += [
             each
             for each in findings
@@ -183,16 +194,23 @@ def _of_pair(
     return found
 
 
+def _has_differences(fact: ClouderaFacts) -> bool:
+    needs = fact.get("needs")
+    return bool(needs and needs.get("differences"))
+
+
 def _judge(
     pair: Pair,
     facts: Facts,
     host: str,
     skipped: Collection[str],
-    compare: bool = True,
+    active: Collection[str],
     *,
-    is_active: bool = False,
+    compare: bool = True,
 ) -> list[Finding]:
     in_use = roles.known(cast(roles.Facts, facts))  # none in preflight
+    layouts = (needs.get("layout") for each in facts.values() if (needs := each.get("needs")))
+    in_use.update(*(each["roles"] for each in layouts if each))
     needs = {
         name: needs_agent.without_unused_directories(own, in_use)
         for name, each in facts.items()
@@ -219,9 +237,24 @@ def _judge(
         client_name,
         server_pair=server_pair,
         peer_names=peer_names,
+        would_take_over=other in active or pair.get("is_unbuilt", False),
     )
     peer = Host(other, needs[other], needs[host], now) if other else None
-    return fitness.judge(pair["role"], here, peer, skipped, compare, is_active=is_active)
+    found = fitness.judge(pair["role"], here, peer, skipped, compare, is_active=host in active)
+    return [
+        _advise_on_refusal(pair, each) if each.code == fitness.REFUSED else each for each in found
+    ]
+
+
+def _advise_on_refusal(pair: Pair, finding: Finding) -> Finding:
+    if "pair" not in pair:  # a healer advises nobody
+        return finding
+    pause, resume = (commands.on_pair(each, pair) for each in ("pause", "resume"))
+    advice = (
+        f"if that is a mistake, correct it on {finding.host}. If it is intended, make that change on both "
+        f"hosts, run {pause} stop=True confirm=True, and then {resume} confirm=True"
+    )
+    return replace(finding, advice=advice)
 
 
 def _certain(findings: Iterable[Finding]) -> list[Finding]:

@@ -85,7 +85,7 @@ def judge(pair, facts, silent, lacks=()):
         ``broken``, those whose server answers with an error; ``slow``, by node the seconds of a slow page;
         ``is_tried_again``, see
         ``status_heal``; ``is_starting``, see ``start_times``; ``is_unmanaged``, if Pacemaker leaves it alone
-        outside maintenance mode; ``stopped_by_hand``, the ``node`` and ``since`` of a stop that holds;
+        outside maintenance mode; ``stopped_by_hand``, see ``stop_by_hand.of_service``;
         and ``is_missing``, if a cluster runs and has no such resource.
     ``others``
         What else runs in the cluster, fence devices apart, a list of names.
@@ -133,6 +133,7 @@ def judge(pair, facts, silent, lacks=()):
         By minion id, of each host that answers: ``node``, its name in the cluster; ``booted`` (ISO 8601,
         UTC); the versions of ``corosync`` and ``pacemaker``; ``None`` where a host doesn't say it.
         Perhaps ``cloudera``, its packages, and ``unfinished``, those that are half installed;
+        ``differences``, by subject how the host differs from what the service last served with;
         ``certificates``, when each expires; ``unmounted``, by each point that fstab names
         whether its mount has failed at boot; ``saved``,
         see ``host_facts.Health``; ``start_seconds``, ``deaths`` and ``died``, see ``host_facts.Life``;

@@ -9,7 +9,7 @@ from _cmha.util.host_facts import Fitness, Health
 
 
 def warn(facts: Mapping[str, Health]) -> Iterator[Finding]:
-    """A guard that is off or broken is no obstacle to a failover."""
+    """A guard that is off, or that systemd doesn't ask, is no obstacle to a failover."""
     for host, each in facts.items():
         guard = each.get("start_guard")
         if guard and guard["is_off"]:
@@ -27,16 +27,6 @@ def warn(facts: Mapping[str, Health]) -> Iterator[Finding]:
 
 def advise(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     settings = {host: its for host, each in facts.items() if (its := each.get("start_guard"))}
-    if any(its["is_possible"] and its["is_on"] is None for its in settings.values()):
-        text = (
-            "the start guard is off, so a playbook, a package or an administrator can start a second "
-            "instance of the service on the standby"
-        )
-        advice = (
-            "set cmha:start_guard to true in pillar (this restarts nothing), or to false to silence this "
-            "warning"
-        )
-        yield Finding("start-guard-off", WARNING, text, advice, path="cmha:start_guard")
     for host, its in settings.items():
         if its["is_on"] and not its["is_possible"]:
             text = (

@@ -8,9 +8,8 @@ from typing import Any
 
 from _cmha.checks.outlook import FAILURES
 from _cmha.pacemaker import crm_mon
-from _cmha.util import commands
 from _cmha.util.findings import WARNING, Finding
-from _cmha.util.host_facts import Fitness, Health
+from _cmha.util.host_facts import Health
 
 _BLIND = (
     "self-healing can't check the database connection, because db.properties has no database address and "
@@ -52,17 +51,8 @@ def is_at_work(facts: Mapping[str, Health], report: Mapping[str, Any]) -> bool:
     has_failed_stop = any(each["task"] == "stop" for each in report["failures"])
     is_down = not _list_started(report) and not report["service"].get("is_missing")
     is_held_up = report["fencing"]["unclean"] or report["quorum"] is False or has_failed_stop
+    is_held_up = is_held_up or "stopped_by_hand" in report["service"]
     return heals and is_down and report["maintenance"] == "off" and not is_held_up
-
-
-def advise_pause(pair: Mapping[str, Any], report: Mapping[str, Any]) -> list[str]:
-    """A line for the outlook. Healing can't tell a database that is back from one that is half restored."""
-    if not report["service"].get("is_tried_again"):
-        return []
-    return [
-        f"self-healing would also start {pair['resource']} in the middle of a restore, even after "
-        f"systemctl stop; before a restore, run: {commands.on_pair('pause', pair)} stop=True confirm=True"
-    ]
 
 
 def _list_started(report: Mapping[str, Any]) -> list[str]:
@@ -112,13 +102,3 @@ def find_stopped(facts: Mapping[str, Health]) -> Iterator[Finding]:
             )
             advice = "see journalctl -u cmha-heal on that host"
             yield Finding("self-heal-stopped", WARNING, text, advice).on(host)
-
-
-def find_unasked(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
-    if any(each.get("could_heal") for each in facts.values()):
-        text = "self-healing is off, so the service won't fail over if its host loses the database or a mount"
-        advice = (
-            "set self_heal: true under cmha in pillar, which restarts nothing, or set self_heal: false to "
-            "silence this warning"
-        )
-        yield Finding("self-heal-off", WARNING, text, advice, path="cmha:self_heal")

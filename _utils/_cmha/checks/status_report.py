@@ -173,6 +173,7 @@ def _host(node, fact):
         "died": _iso(life.get("died")),
         "has_served": bool(life.get("deaths") and life.get("has_any_served")),
         "cloudera": needs.get("packages"),
+        "differences": {each["subject"]: each["text"] for each in needs.get("differences", ())},
         "unfinished": needs.get("unfinished"),
         "certificates": certificates.list_ends(fact),
         "saved": fact.get("saved"),

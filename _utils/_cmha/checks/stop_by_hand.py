@@ -17,19 +17,29 @@ Report = Mapping[str, Any]
 
 
 def of_service(report: Report, facts: Mapping[str, Health]) -> dict[str, Any]:
-    """The field ``stopped_by_hand`` of a report's service. ``facts`` are by node. A pause takes over from
-    such a stop, and so does a failover."""
-    if report["maintenance"] == "somebody":
+    """The field ``stopped_by_hand`` of a report's service: ``since``; ``node``, where a start by hand ends
+    the stop; perhaps ``by``, and ``stopped_on`` if that was another node. ``facts`` are by node. A pause
+    takes over from such a stop, and a cluster that waits for a host has to be recovered first."""
+    stops = [
+        (node, it["service"]) for node, it in facts.items() if "stopped_by_hand" in it["service"]
+    ]
+    service = report["service"]
+    is_waiting = not report["quorum"] or report["fencing"]["unclean"]
+    if not stops or report["maintenance"] == "somebody" or service["lost"]:
         return {}
-    for node in report["service"]["nodes"]:
-        if node in facts and (since := facts[node]["service"].get("stopped_by_hand")):
-            return {"stopped_by_hand": {"node": node, "since": _format_time(since)}}
-    return {}
+    if not service["nodes"] and is_waiting:
+        return {}
+    teller, stop = stops[0]
+    typed = stop.get("stopped_on", teller)
+    node = next(iter(service["nodes"]), typed if typed in dict(stops) else teller)
+    found = {"node": node, "since": _format_time(stop["stopped_by_hand"])}
+    found.update({"by": stop["stopped_by"]} if "stopped_by" in stop else {})
+    return {"stopped_by_hand": {**found, **({"stopped_on": typed} if typed != node else {})}}
 
 
 def find(pair: Pair, service: Report) -> list[Finding]:
     stop = service.get("stopped_by_hand")
-    return [_to_finding(pair, stop["node"], stop["since"])] if stop else []
+    return [_to_finding(pair, stop)] if stop else []
 
 
 def find_for_refusal(pair: Pair, report: Report) -> list[Finding]:
@@ -58,28 +68,36 @@ def advise_move(pair: Pair, report: Report) -> str:
 
 def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     """The orchestration would wait for that service in vain, or restart it."""
-    for node in pair["nodes"]:
-        fact = facts.get(node["id"])
-        since = fact.get("stopped_by_hand") if fact else None
-        if fact and since and node["name"] in fact["started"] and not fact.get("paused"):
-            yield _to_finding(pair, node["name"], _format_time(since))
+    # what a host outside its cluster has saved may be over
+    members = {host: each for host, each in facts.items() if each.get("pacemaker_runs")}
+    name_of = {node["id"]: node["name"] for node in pair["nodes"]}
+    for host, fact in (members or facts).items():
+        if (since := fact.get("stopped_by_hand")) and not fact.get("paused"):
+            typed = fact.get("stopped_on", name_of[host])
+            node = next(iter(fact["started"]), typed)
+            yield _to_finding(
+                pair, {"node": node, "stopped_on": typed, "since": _format_time(since)}
+            )
+            return
 
 
 def find_impossible(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     for host, each in facts.items():
         if each.get("cannot_hold"):
             text = (
-                "stop_by_hand: hold has no effect without systemd and one of cmha's resource agents, so "
+                "stop_by_hand: hold has no effect without systemd, or with a site's own resource agent, so "
                 "Pacemaker restarts the service if it is stopped by hand"
             )
             advice = "set stop_by_hand: restart for this pair, or see docs/stop-by-hand.md"
             yield Finding("stop-by-hand-impossible", WARNING, text, advice).on(host)
 
 
-def _to_finding(pair: Pair, node: str, since: str) -> Finding:
+def _to_finding(pair: Pair, stop: Mapping[str, str]) -> Finding:
+    node, typed = stop["node"], stop.get("stopped_on", stop["node"])
+    by = f" by {stop['by']}" if "by" in stop else ""
     text = (
-        f"{pair['resource']} was stopped by hand on {node} at {since}, and stays stopped until it is "
-        "started there"
+        f"{pair['resource']} was stopped by hand on {typed} at {stop['since']}{by}, and stays stopped until "
+        f"it is started {'there' if typed == node else f'on {node}'}"
     )
     advice = (
         f"on {node}: systemctl start {pair['service']}; or on the Salt master: "

@@ -38,6 +38,9 @@ class Dependencies:
         """Its group, what it has to run with, and what starts before it."""
         return _reachable(resource, self._after | self._with)
 
+    def placed_with(self, resource: str) -> set[str]:
+        return _reachable(resource, self._with)
+
     def started_before(self, resource: str) -> set[str]:
         return _reachable(resource, self._after)
 

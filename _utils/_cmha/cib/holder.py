@@ -3,7 +3,7 @@ The holder: the one node that may start a pair's service while Pacemaker keeps i
 
 The mark of a pause and that of an orchestration name it in a last field, ``&holder=NODE``. So it comes and
 goes with its mark, and each host has it in its saved CIB. The marks of 202701-1 and earlier name none.
-``cmha/files/guard/guard.jinja`` reads the field too.
+The start guard reads the field too.
 """
 
 from __future__ import annotations

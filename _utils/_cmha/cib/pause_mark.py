@@ -9,13 +9,19 @@ each host's version at the pause, and ``changed=1`` says that the holder has had
 of 202701-1 and earlier have neither.
 
 ``off=NODE`` names a host that a person has declared to be off during the pause.
+
+``stop=NUMBER`` says that nothing may start before the resume. Each ``pause stop=True`` writes another
+number, so that the jobs of an earlier resume can't undo it.
+
+``differed=WORD,…`` has a digest of each difference that a host had from the pair's record when the pause
+began, and the name of a node that didn't answer then. These are no work of this pause.
 """
 
 from __future__ import annotations
 
 import re
 import urllib.parse
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import TypedDict
 
 from _cmha.cib import configuration
@@ -36,14 +42,22 @@ class Notes(TypedDict):
     holder: str | None
     versions: dict[str, str]  # by node
     has_changed: bool
+    stop: str  # empty unless the pause has stopped the service
+    differed: list[str]
 
 
 def encode(
-    by: str, since: str, reason: str | None, versions: Mapping[str, str] | None = None
+    by: str,
+    since: str,
+    reason: str | None,
+    versions: Mapping[str, str] | None = None,
+    differed: Collection[str] = (),
 ) -> str:
     fields = {"version": _VERSION, "by": by, "since": since, "reason": reason or ""}
     if versions:
         fields["cloudera"] = ",".join(f"{node}:{version}" for node, version in versions.items())
+    if differed:
+        fields["differed"] = ",".join(differed)
     return urllib.parse.urlencode(fields, safe=":", errors="replace", quote_via=urllib.parse.quote)
 
 
@@ -65,6 +79,8 @@ def decode_notes(value: str) -> Notes:
         "holder": fields.get("holder"),
         "versions": {node: version for node, colon, version in entries if colon},
         "has_changed": "changed" in fields,
+        "stop": fields.get("stop", ""),
+        "differed": [each for each in fields.get("differed", "").split(",") if each],
     }
 
 
@@ -77,8 +93,16 @@ def decode_off(value: str) -> str | None:
 
 
 def with_off(value: str, node: str) -> str:
-    fields = [each for each in value.split("&") if not each.startswith("off=")]
-    return "&".join([*fields, f"off={urllib.parse.quote(node)}"])
+    return _with_field(value, "off", node)
+
+
+def with_stop(value: str, number: str) -> str:
+    return _with_field(value, "stop", number)
+
+
+def _with_field(value: str, name: str, content: str) -> str:
+    fields = [each for each in value.split("&") if not each.startswith(f"{name}=")]
+    return "&".join([*fields, f"{name}={urllib.parse.quote(content)}"])
 
 
 def read(xml: str) -> Pause | None:

@@ -13,7 +13,7 @@ A new item is a row here, and a row in docs/standby-checks.md.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Literal
 
 from _cmha.cloudera import faults_of_connections as connections
@@ -21,9 +21,11 @@ from _cmha.cloudera import faults_of_directories as directories
 from _cmha.cloudera import faults_of_names as names
 from _cmha.cloudera import faults_of_settings as settings
 from _cmha.cloudera import faults_of_software as software
+from _cmha.cloudera import faults_of_stores as stores
 from _cmha.cloudera import faults_since_start, java_unproven
 from _cmha.cloudera.inspected_host import REACH, Fault, Host
 from _cmha.util.findings import ERROR, WARNING, Concern, Finding, Severity
+from _cmha.util.host_facts import Difference
 
 # Whether the service fails with the fault. "unless on both": a service that runs with a fault may start with
 # it too, so the fault is certain only where the peer is known not to have it. "if new": the fault counts only
@@ -55,6 +57,9 @@ _STANDBY: Outcome = "fails on a standby"
 _NEW: Outcome = "fails if new"
 _MAY: Outcome = "may fail"
 
+# The start guard would refuse a start there. Its own words say why, and it heeds preflight:skip itself.
+REFUSED = "start-refused"
+
 # A cause comes before what follows from it: of one subject's faults, the first of the worst counts.
 # fmt: off
 ITEMS = (
@@ -80,7 +85,7 @@ ITEMS = (
     Item("mounts", _BOTH, _FAILS, code="mount-source-mismatch", equal=directories.other_source),
     Item("mounts", _BOTH, _FAILS, code="mount-source-mismatch", equal=directories.local_on_peer),
     Item("mounts", _BOTH, _MAY, code="disk-in-fstab", each=directories.disk_of_its_own),
-    Item("mounts", _BOTH, _MAY, code="disk-in-fstab", equal=directories.same_disk),
+    Item("mounts", _BOTH, _STANDBY, code="disk-in-fstab", equal=directories.same_disk),
     Item("directories", _SERVER, _FAILS, code="directory-unusable", equal=directories.missing),
     Item("directories", _BOTH, _MAY, code="directory-unusable", equal=directories.missing_on_both),
     Item("directories", _BOTH, _FAILS, code="directory-unusable", each=directories.read_only),
@@ -136,6 +141,8 @@ ITEMS = (
     Item("settings", _AGENT, _MAY, code="settings-mismatch", equal=settings.other_agent_settings),
     Item("dependencies", _BOTH, _FAILS, code="dependency-cannot-start", each=software.invalid_dependency),
     Item("dependencies", _BOTH, _MAY, code="dependency-cannot-start", each=software.doubtful_dependency),
+    Item("local data", _BOTH, _STANDBY, code="data-not-shared", equal=stores.left_behind),
+    Item("stores", _AGENT, _STANDBY, code="store-not-watched", equal=stores.unwatched_and_local),
 )
 # fmt: on
 
@@ -182,7 +189,21 @@ def judge(
             before = findings.get(fault.subject)
             if before is None or (is_certain and before.severity != ERROR):
                 findings[fault.subject] = finding
+    for difference in () if is_active else host.needs.get("differences", ()):
+        if difference["is_refused"] and difference["item"] not in skipped:
+            _add_refusal(findings, host.name, difference)
     return list(findings.values())
+
+
+def _add_refusal(findings: dict[str, Finding], host: str, difference: Difference) -> None:
+    """A certain fault with the same subject keeps its code and its advice."""
+    subject, refuses = difference["subject"], f"the start guard refuses a start on {host}"
+    before = findings.get(subject)
+    if before and before.severity == ERROR:
+        findings[subject] = replace(before, text=f"{before.text}; {refuses}")
+    else:
+        text = f"{difference['text']}, so {refuses}"
+        findings[subject] = Finding("start-refused", ERROR, text, None, host, subject=subject)
 
 
 def _of_one_host(

@@ -46,9 +46,11 @@ class Host:
         *,
         server_pair: str | None = None,
         peer_names: Collection[str] = (),
+        would_take_over: bool = False,
     ) -> None:
         self.name, self.needs, self.now, self.client_name = name, needs, now, client_name
         self.server_pair = server_pair
+        self.would_take_over = would_take_over  # the peer has the service, or may get it first
         self.peer_names = peer_names  # the other node's minion id, name and addresses, by pillar
         both = (needs, peer_needs or needs)
         managed = {path for each in both for path in each["cluster_mounts"]}

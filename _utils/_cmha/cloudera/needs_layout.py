@@ -1,7 +1,7 @@
 """
 What cmha discovers of how a site has laid Cloudera Manager out on a host. ``checks/layout.py`` judges it.
 
-These facts only warn, so the healer doesn't gather them, and a look that is late says nothing.
+``faults_of_stores.py`` judges the data that a move would leave behind. A look that is late says nothing.
 """
 
 from __future__ import annotations
@@ -21,7 +21,8 @@ from _cmha.util.host_facts import Layout, RoleLayout, Tie
 # The words for pillar's preflight:skip
 STORES, LOCAL_DATA, SERVER_NAME = "stores", "local data", "server name"
 STRAY_ROLES, PARCELS = "stray roles", "parcels"
-ITEMS = (STORES, LOCAL_DATA, SERVER_NAME, STRAY_ROLES, PARCELS)
+ONLY_WARN = (SERVER_NAME, STRAY_ROLES, PARCELS)
+ITEMS = (STORES, LOCAL_DATA, *ONLY_WARN)
 
 PARCEL_REPOSITORY = "/opt/cloudera/parcel-repo"
 _MOST_ENTRIES = 1000
@@ -111,8 +112,12 @@ def _inspect_roles(
         named = [store] if store and role in _WITH_NAMED_STORE else []
         if role == "TELEMETRYPUBLISHER":
             named += stores.find_local_data(host, [_OF_TELEMETRY])
+        own = stores.find(host, named, [each.path for each in its])
+        local = stores.find_local_data(host, {each["path"] for each in own} - {_OF_TELEMETRY})
         found[role] = {
-            "stores": stores.find(host, named, [each.path for each in its]),
+            "stores": [
+                {**each, "is_local": True} if each["path"] in local else each for each in own
+            ],
             "tie": ties.get(server or ""),
         }
     return found

@@ -1,4 +1,4 @@
-"""How long Pacemaker waits for the stop of a fence device that pillar declares in short.
+"""How long Pacemaker waits for the stop of a fence device that pillar declares.
 
 A stop waits for the device's monitor, and that waits for each attempt to fence. With a silent BMC this
 outlasts Pacemaker's default. The stop then counts as failed, and Pacemaker fences the healthy host that
@@ -7,7 +7,7 @@ has the device.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection
 from typing import Any
 
 from _cmha.cib import configuration
@@ -21,14 +21,32 @@ _ENOUGH_MILLISECONDS = 120_000
 _LOCAL_AGENTS = ("stonith:fence_sbd", "stonith:external/sbd", "stonith:fence_watchdog")
 
 
-def declare(pacemaker: dict[str, Any], devices: Iterable[str], xml: str) -> dict[str, Any]:
-    """A pair's checked declaration, with the timeout for each new device. One that exists stays as it is."""
-    primitives = dict(pacemaker["primitives"])
-    for name in devices:
-        if name in primitives and _is_new_or_has_timeout(xml, name):
-            operations = {"stop": [dict(_STOP)], **primitives[name].get("operations", {})}
-            primitives[name] = {**primitives[name], "operations": operations}
+def declare(pacemaker: dict[str, Any], devices: Collection[str], xml: str) -> dict[str, Any]:
+    """A pair's checked declaration, with the timeout for each device that has none of a site's own.
+    ``devices`` are those of the short form."""
+    primitives, lacking = dict(pacemaker["primitives"]), list_lacking(xml)
+    for name, declared in pacemaker["primitives"].items():
+        there = (
+            configuration.primitive(xml, name) if name in devices or _is_device(declared) else {}
+        )
+        is_ours = bool(there) and there.get("operations", {}).get("stop") == _STOP
+        if name in lacking or is_ours or (there is None and _asks_network(name, declared, devices)):
+            operations = {"stop": [dict(_STOP)], **declared.get("operations", {})}
+            primitives[name] = {**declared, "operations": operations}
     return {**pacemaker, "primitives": primitives}
+
+
+def is_change_of_it(path: str) -> bool:
+    """Such a change needs no test by both hosts."""
+    return path.split(":")[2:4] == ["operations", "stop"]
+
+
+def _is_device(primitive: dict[str, Any]) -> bool:
+    return str(primitive.get("agent")).startswith("stonith:")
+
+
+def _asks_network(name: str, primitive: dict[str, Any], devices: Collection[str]) -> bool:
+    return name in devices or primitive["agent"] not in _LOCAL_AGENTS
 
 
 def list_lacking(xml: str) -> list[str]:
@@ -49,8 +67,3 @@ def list_lacking(xml: str) -> list[str]:
 def _has_timeout(device: dict[str, Any]) -> bool:
     stop = device.get("operations", {}).get("stop", {})
     return any("timeout" in each for each in ([stop] if isinstance(stop, dict) else stop))
-
-
-def _is_new_or_has_timeout(xml: str, name: str) -> bool:
-    device = configuration.primitive(xml, name)
-    return device is None or device.get("operations", {}).get("stop") == _STOP

@@ -99,7 +99,10 @@ SHAPES = {
         "holder": OPTIONAL_TEXT,
         "versions": EachOf(str),
         "has_changed": bool,
+        "stop": str,
+        "differed": [str],
     },
+    "cmha_pause.is_saved": bool,
     "cmha_pause.look_at_server": {
         **dict.fromkeys(("is_running", "answers"), bool),
         "pid": (int, None),

@@ -75,8 +75,8 @@ PROPERTIES = {
 }
 
 # Some agents keep their state among the properties, as redis_REPL_INFO, or among a node's attributes. What
-# was true when somebody has written it down would be wrong after the next failover.
-AGENTS_OWN = re.compile(r"_REPL_INFO$|^hana_|^azure-events")
+# was true when somebody has written it down would be wrong after the next failover. So does the start guard.
+AGENTS_OWN = re.compile(r"_REPL_INFO$|^hana_|^azure-events|^cmha-(served|meant|stopped)$")
 AGENTS_OWN_OF_A_NODE = re.compile(r"^hana_|^lpa_|-data-status$|-xlog-loc$|^master-")
 # What people switch on a node for a while
 OF_A_NODE_FOR_NOW = ("standby", "maintenance")

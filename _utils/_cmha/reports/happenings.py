@@ -79,7 +79,7 @@ def find(
 ) -> list[Happening]:
     """Of alerts in their order. A service that ``has_roles`` is back only when these are."""
     everyone = absences.find(alerts)
-    gaps, found = list(_gaps(alerts)), list[Happening]()
+    gaps, found = list(_gaps(holds.without_idle_starts(alerts))), list[Happening]()
     for gap, following in zip(gaps, gaps[1:]):
         gap.next_end = following.since or (following.start.time if following.start else math.inf)
     backs = [each for each in alerts if each.kind == "back"]

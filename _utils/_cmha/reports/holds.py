@@ -11,6 +11,8 @@ from _cmha.reports.records import Alert
 
 BY = "systemctl"
 
+# How the start guard's alert of a stop ends
+_LASTS = "until it is started again"
 # So soon after the end of a hold, a start by Pacemaker is that of the stopped service
 _START_SECONDS = 1200
 
@@ -31,7 +33,7 @@ def find(alerts: Sequence[Alert]) -> Iterator[End]:
     outages = {}
     for stop, next_stop in zip(stops, [*(each.time for each in stops[1:]), math.inf]):
         later = [each for each in alerts if each.time > stop.time]
-        end = next((each for each in later if _ends_hold(each, stop.node)), None)
+        end = next((each for each in later if _ends_hold(each, stop)), None)
         if not end or end.time >= next_stop:
             continue
         is_by_hand = (end.kind, end.task) == ("hold", "start")
@@ -42,9 +44,23 @@ def find(alerts: Sequence[Alert]) -> Iterator[End]:
         yield End(alert.task, alert, outages.get(alert))
 
 
-def _ends_hold(alert: Alert, node: str) -> bool:
-    """While the stop holds, a start by Pacemaker on that node succeeds without starting anything."""
-    if alert.node == node:
+def without_idle_starts(alerts: Sequence[Alert]) -> list[Alert]:
+    """Of alerts in their order. While a stop holds, Pacemaker's starts of the service start nothing."""
+    found, is_held = [], False
+    for alert in alerts:
+        if alert.kind == "hold":
+            is_held = alert.task == "stop" and alert.text.endswith(_LASTS)
+        if not (is_held and _is_start_by_pacemaker(alert)):
+            found.append(alert)
+    return found
+
+
+def _ends_hold(alert: Alert, stop: Alert) -> bool:
+    """While the stop holds, a start by Pacemaker succeeds without starting anything. A stop whose alert
+    doesn't end with ``_LASTS`` was kept in one host's /run, and ended with that host."""
+    if stop.text.endswith(_LASTS):
+        return alert.kind == "hold"
+    if alert.node == stop.node:
         return alert.kind in ("hold", "down")
     return _is_start_by_pacemaker(alert)
 

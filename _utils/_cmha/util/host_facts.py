@@ -136,7 +136,13 @@ class Tie(TypedDict):
     instead: Optional[str]  # a name that follows a failover
 
 
-Store = TypedDict("Store", {"path": str, "real": str, "mount": str})
+class Store(TypedDict):
+    path: str
+    real: str
+    mount: str
+    is_local: Lately[bool]  # it has data, on a disk of this host
+
+
 RoleLayout = TypedDict("RoleLayout", {"stores": list[Store], "tie": Optional[Tie]})
 
 
@@ -148,6 +154,15 @@ class Layout(TypedDict):
 
 
 WhileStopped = TypedDict("WhileStopped", {"copies": dict[str, str]})
+
+
+class Difference(TypedDict):
+    """Of a host from what the service last served with, as the start guard finds it."""
+
+    item: str  # the word for preflight:skip
+    subject: str
+    text: str
+    is_refused: bool  # not in a pause, nor while the guard is off
 
 
 class Needs(TypedDict):
@@ -170,7 +185,8 @@ class Needs(TypedDict):
     failed_at_boot: list[str]  # the points that haven't been mounted since
     filtered: Lately[list[int]]  # the master's own, see actions/second_look.py
     sought_java: Lately[str]  # the home of the running service's Java, once it was looked for
-    layout: Lately[Layout]  # what is discovered, and so only warns
+    layout: Lately[Layout]  # what is discovered
+    differences: Lately[list[Difference]]  # from what the service last served with
     database_change: Optional[DatabaseChange]  # see database_in_use.find_change
     moved_name: Optional[MovedName]  # see database_in_use.find_moved_name
     server: Optional[Server]  # the server's settings
@@ -206,7 +222,7 @@ class Probe(TypedDict):
 
 
 class GuardSetting(TypedDict):
-    is_on: Optional[bool]  # None where it is off, and pillar doesn't say so
+    is_on: Optional[bool]  # None where this host can't have it, and pillar doesn't ask for it
     is_possible: bool  # with this host's init
 
 
@@ -277,9 +293,9 @@ class Fitness(ClouderaFacts):
     in_our_maintenance: bool  # the cluster is in an orchestration's maintenance mode
     paused: Optional[Pause]  # see cib.pause_mark.in_force
     test_mode: Optional[str]  # see site_salt.find_test_mode
-    could_heal: bool  # only its age keeps the pair from mending itself
     start_guard: GuardSetting  # by pillar and the CIB
     stopped_by_hand: Optional[Time]  # as in Service
+    stopped_on: Lately[str]  # as in Service
     cannot_hold: bool  # though pillar has stop_by_hand: hold
     rivals: list[str]  # see site_salt.find_rival_states
     upgraders: list[str]  # see site_salt.find_upgrading_states and automatic_reboots
@@ -343,7 +359,9 @@ class Service(TypedDict):
     left: Lately[bool]
     unfit: Lately[bool]
     is_starting: Lately[bool]  # Pacemaker's start is at work here
-    stopped_by_hand: Lately[Time]  # since when such a stop has held
+    stopped_by_hand: Lately[Time]  # since when such a stop has held, by the pair's record
+    stopped_on: Lately[str]  # the node where it was typed
+    stopped_by: Lately[str]
     every: Optional[Time]  # the interval of Pacemaker's monitor
     owner: Optional[str]  # see scm_active.owner
 

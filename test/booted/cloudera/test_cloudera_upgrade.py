@@ -5,7 +5,7 @@ import time
 
 import procedures
 import pytest
-from day_two import AGENT, INSTALL_VERSION, SERVER, active_node, orchestrated, served
+from day_two import AGENT, INSTALL_VERSION, SERVER, active_node, orchestrated
 from labs import CMS, HOSTS, MGMT
 from mgmt_hosts import enabled_units, move_and_check, processes, wait_for_roles
 
@@ -13,23 +13,6 @@ pytestmark = pytest.mark.lab(begins="converged")
 
 PAUSE, WORK, RESUME = procedures.lines("operations.md", procedures.PLANNED_WORK)
 FROM_RELEASE_5 = procedures.lines("operations.md", procedures.PLANNED_WORK, 1)
-# As the manual of 202701-1 has it, without its lines for release 5
-OLD_PROCEDURE = f"""\
-salt-run cmha.leave mgmt2 confirm=True
-salt-run cmha.leave cms2 confirm=True
-salt-run cmha.pause mgmt stop=True reason='upgrade to 7.13' confirm=True
-salt-run cmha.pause cms stop=True reason='upgrade to 7.13' confirm=True
-# back up, and upgrade the packages on all four hosts
-salt -L cms1,cms2,mgmt1,mgmt2 state.apply cmha
-salt cms1 service.start {SERVER}
-# wait until Cloudera Manager shows its login page
-salt-run cmha.resume cms confirm=True
-salt-run cmha.resume mgmt confirm=True
-salt-run cmha.rejoin cms2 confirm=True
-salt-run cmha.rejoin mgmt2 confirm=True
-salt-run cmha.failover cms drill=True
-salt-run cmha.failover mgmt drill=True
-""".splitlines()
 
 
 def install_packages(lab, version):
@@ -92,19 +75,4 @@ def test_hand_written_scripts_keep_no_unit_on_at_boot(lab, upgraded):
             assert lab.code(host, "systemctl", "disable", service) != 0
     orchestrated(lab)
     assert [enabled_units(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
-    assert lab.faults() == []
-
-
-def test_the_procedure_of_earlier_releases(lab, upgraded):
-    for pair, hosts in (("cms", CMS), ("mgmt", MGMT)):
-        assert lab.runner("cmha.failover", pair, f"to={hosts[0]}")[0] == 0
-    for line in OLD_PROCEDURE:
-        if line.startswith("# back up"):
-            assert [processes(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
-            lab.run("install-cm", "7", *HOSTS)
-            install_packages(lab, "7.13.1")
-        elif line.startswith("# wait"):
-            served(lab, "cms1")
-        else:
-            lab.on("master", "sh", "-c", line)
     assert lab.faults() == []

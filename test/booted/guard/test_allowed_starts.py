@@ -30,7 +30,7 @@ from starts_by_hand import (
     show,
     wait_for_reason,
 )
-from wording import has_facts
+from stops_by_hand import is_held
 
 pytestmark = pytest.mark.lab
 
@@ -76,21 +76,18 @@ def test_systemd_and_a_person_restart_the_service_on_its_host(lab):
     assert (active_node(lab), faults(lab)) == (active, [])
 
 
-def test_the_service_restarts_while_an_orchestration_restarts_the_cluster(lab):
+def test_while_an_orchestration_restarts_the_cluster_only_a_holder_in_it_starts(lab):
     """The orchestration's own calls, so that the cluster stays stopped for as long as the test needs."""
     active, standby = hosts(lab)
     lab.salt([active], "cmha_maintenance.enter")
     with nothing_runs_on(lab, standby):
-        for host in (active, standby):
-            lab.salt([host], "cmha_corosync.stop")
-            assert (is_allowed(lab, active, "restart"), is_refused(lab, standby)) == (True, True)
-        lab.on(active, "systemctl", "stop", SERVER)
-        assert (is_refused(lab, standby), is_allowed(lab, active)) == (True, True)
+        lab.salt([standby], "cmha_corosync.stop")
+        assert (is_allowed(lab, active, "restart"), is_refused(lab, standby)) == (True, True)
         served(lab, active)
         orchestrated(lab)
 
 
-def test_in_a_pause_the_holder_alone_starts_also_after_its_reboot(lab):
+def test_in_a_pause_the_holder_alone_starts_and_not_after_its_reboot(lab):
     holder, standby = hosts(lab)
     assert acted(lab, "pause", "cms")[0] == 0
     assert (is_refused(lab, standby), is_allowed(lab, holder, "restart")) == (True, True)
@@ -98,21 +95,29 @@ def test_in_a_pause_the_holder_alone_starts_also_after_its_reboot(lab):
     lab.run("reboot", holder)
     wait_for(lab, holder, "systemctl is-system-running | grep -qE 'running|degraded'")
     assert show(lab, holder, "ActiveState") == "inactive"
-    assert (is_refused(lab, standby), is_allowed(lab, holder)) == (True, True)
-    lab.on(holder, "systemctl", "disable", "--now", SERVER)
-
-
-def test_a_host_outside_its_cluster_holds_nothing_after_the_resume(lab):
-    """The host that has just rebooted: its saved CIB still has the pause."""
-    (old,) = (host for host in CMS if lab.code(host, "pidof", "corosync"))
+    assert (is_refused(lab, standby), is_refused(lab, holder)) == (True, True)
+    lab.on(holder, "systemctl", "disable", SERVER)
     assert acted(lab, "resume", "cms", "force=True")[0] == 0
-    served(lab, peer(old))
-    lab.on(old, "test", "-e", "/run/cmha-guard/released")
-    assert is_refused(lab, old)
-    lab.on(old, "rm", "/run/cmha-guard/released")  # as if it had been off
-    assert is_refused(lab, old)
-    wait_for_reason(lab, old, f"port is open on {peer(old)}")
-    rejoined(lab, old)
+    served(lab, standby)
+    assert is_refused(lab, holder)
+    wait_for_reason(lab, holder, "a member of its cluster")
+    rejoined(lab, holder)
+
+
+def test_a_standby_whose_run_is_full_refuses(lab):
+    _, standby = hosts(lab)
+    try:
+        lab.on(standby, "sh", "-c", "mount -t tmpfs -o size=4k,nr_inodes=1 none /run/cmha-guard")
+        assert is_refused(lab, standby)
+        lab.on(
+            standby,
+            "sh",
+            "-c",
+            "mount -o remount,nr_inodes=9 /run/cmha-guard; yes >/run/cmha-guard/all; :",
+        )
+        assert is_refused(lab, standby)
+    finally:
+        lab.on(standby, "umount", "--lazy", "/run/cmha-guard")
 
 
 def test_after_failed_starts_on_both_hosts_only_pacemaker_starts(lab):
@@ -138,29 +143,21 @@ def test_after_failed_starts_on_both_hosts_only_pacemaker_starts(lab):
     [
         (GUARD, None, "is broken"),
         (GUARD, "if then", "is broken"),
-        (GUARD, "sleep 9999", "is broken"),
+        (GUARD, ":", "is broken"),
         ("/usr/sbin/cibadmin", "#!/bin/sh\nsleep 9999", "cibadmin didn't answer"),
-        ("/etc/systemd/system/cmha-guard.service", None, None),
     ],
 )
-def test_a_broken_guard_allows_a_start_even_after_a_refusal(lab, path, text, logged):
+def test_a_broken_guard_refuses(lab, path, text, logged):
     _, standby = hosts(lab)
-    assert is_refused(lab, standby)
     since = lab.on(standby, "date", "+@%s")
     with moved(lab, standby, path):
         if text:
             lab.write(standby, path, text)
             lab.on(standby, "chmod", "755", path)
         else:
-            lab.on(standby, "systemctl", "daemon-reload")
-            assert any(path in line for line in status(lab)[1]["outlook"])
-        assert is_allowed(lab, standby)
-        lab.on(standby, "systemctl", "stop", SERVER)
-    lab.on(standby, "systemctl", "daemon-reload")
-    if logged:
-        wait_for(
-            lab, standby, f'journalctl -t cmha-guard --since {since} | grep -qF "{logged}"', 30
-        )
+            assert any(path in line for line in faults(lab))
+        assert is_refused(lab, standby)
+    wait_for(lab, standby, f'journalctl -t cmha-guard --since {since} | grep -qF "{logged}"', 30)
 
 
 def test_root_starts_the_service_without_salt_and_without_a_cluster(lab):
@@ -180,17 +177,16 @@ def test_root_starts_the_service_without_salt_and_without_a_cluster(lab):
     assert acted(lab, "recover")[0] == 0
 
 
-def test_an_existing_pair_is_guarded_by_pillar_alone_and_without_a_restart(lab):
+def test_an_existing_pair_gets_the_guard_and_its_record_without_a_restart(lab):
     active, standby = hosts(lab)
     pid = server_pid(lab, active)
-    with pillar(lab, "site: lab", "site: lab\n  start_guard: false"):
+    with pillar(lab, "site: lab", "site: lab\n  start_guard: false\n  stop_by_hand: restart"):
         orchestrated(lab)
-    assert orchestrated(lab).changed == {}
-    assert lab.on(standby, "sh", "-c", FILES) == ""
-    assert has_facts(lab.shown("cmha.preflight")[0], "start guard is off … start_guard … true")
-    with pillar(lab, "site: lab", "site: lab\n  start_guard: true"):
-        orchestrated(lab)
+        assert lab.on(standby, "sh", "-c", FILES) == ""
+    lab.on(active, "cibadmin", "--delete", "--xpath", "//cluster_property_set[@id='cmha-record']")
+    lab.salt(CMS, "state.apply", "cmha")
     assert (is_refused(lab, standby), server_pid(lab, active)) == (True, pid)
+    assert "cmha-served" in lab.cib(active)
 
 
 def test_pacemaker_starts_the_service_as_a_unit(lab):
@@ -200,6 +196,24 @@ def test_pacemaker_starts_the_service_as_a_unit(lab):
     assert is_refused(lab, move["from"])
     assert is_allowed(lab, move["to"], "restart")
     served(lab, move["to"])
+    assert not is_held(lab, move["to"])
+
+
+@pytest.mark.parametrize("end", ["systemctl", "resume"])
+def test_a_stop_by_hand_holds_against_pacemakers_starts_of_the_unit(lab, end):
+    active, standby = hosts(lab)
+    lab.on(active, "systemctl", "stop", SERVER)
+    lab.on(active, "crm_resource", "--refresh", "--resource", SERVER)
+    wait_for(lab, active, "[ $(crm_mon -1 | grep -c 'start.* on cms.*error') = 2 ]", 300)
+    at_rest(lab, active)
+    assert [show(lab, host, "MainPID") for host in (active, standby)] == ["0", "0"]
+    if end == "resume":
+        assert acted(lab, "resume", "cms")[0] == 0
+    else:
+        assert is_allowed(lab, active)
+    at_rest(lab, active)
+    served(lab, active_node(lab))
+    assert not is_held(lab, active)
 
 
 def test_nothing_is_refused_after_clean(lab):

@@ -19,7 +19,6 @@ from unguarded import past_the_guard
 pytestmark = pytest.mark.lab
 
 SUITES = "bookworm cms1=trixie cms2=trixie"
-LOCATE = f"crm_resource --quiet --locate --resource {SERVER}"
 
 
 @pytest.fixture(scope="module")
@@ -86,9 +85,8 @@ def test_a_start_meets_the_end_of_a_pause(lab, servers, is_holder):
         fail_over(lab)
     assert acted(lab, "pause", "cms", "stop=True")[0] == 0
     began = time.monotonic()
-    # as soon as the resume has told Pacemaker that the service is stopped
-    script = f"""while {LOCATE} | grep -q .; do :; done
-        crm_resource --wait; systemctl start {SERVER}; touch /run/has-tried"""
+    script = f"""while cibadmin --query | grep -q cmha-pause; do systemctl start {SERVER}; done
+        systemctl start {SERVER}; touch /run/has-tried"""
     lab.on("cms2", "systemd-run", "sh", "-c", script)
     code = acted(lab, "resume", "cms")[0]
     wait_for(lab, "cms2", "test -e /run/has-tried")
@@ -97,7 +95,7 @@ def test_a_start_meets_the_end_of_a_pause(lab, servers, is_holder):
     assert (code, faults(lab)) == (0, [])
 
 
-def test_the_agents_are_restarted_while_the_cluster_has_left_the_roles_alone(lab, agents):
+def test_no_agent_is_restarted_while_the_cluster_has_left_the_roles_alone(lab, agents):
     active, standby = agents
     roles = processes(lab, active, ROLE)
     lab.on(active, "crm", "resource", "maintenance", AGENT, "on")
@@ -105,7 +103,7 @@ def test_the_agents_are_restarted_while_the_cluster_has_left_the_roles_alone(lab
     lab.on(active, "systemctl", "stop", "pacemaker", "corosync")
     with nothing_runs_on(lab, standby):
         answers = lab.salt(MGMT, "service.restart", AGENT, check=False)
-        assert [host for host in MGMT if answers[host] is True] == [active]
+        assert [host for host in MGMT if answers[host] is True] == []
         lab.on(standby, "crm_resource", "--refresh", "--resource", AGENT)
         assert is_refused(lab, standby, "restart")
     assert (processes(lab, active, ROLE), processes(lab, standby)) == (roles, [])

@@ -139,8 +139,7 @@ def test_a_hard_stop_holds_until_the_agent_is_started(lab):
         lab.on(host, "systemctl", "stop", SUPERVISOR)
         wait_for_monitor(lab, host)
         assert processes(lab, host) == []
-        shows(f"stays stopped until you run this on {host}: systemctl start {AGENT}")
-        assert shows("salt-run cmha.pause mgmt site=lab confirm=True").count("cmha.pause") == 1
+        assert shows(f"run this on {host}: systemctl start {AGENT}").count("staysstopped") == 1
     lab.on(host, "systemctl", "start", SUPERVISOR)
     wait_for_monitor(lab, host)
     assert show(lab, host, "ActiveState") == "inactive"
@@ -211,11 +210,12 @@ def test_no_stop_holds_that_systemd_passes_on(lab, active, case):
     assert was_held
 
 
-def test_no_stop_holds_in_a_pause(lab, active):
+def test_a_resume_ends_a_stop_by_hand_in_its_pause(lab, active):
     assert acted(lab, "pause", "cms")[0] == 0
     lab.on(active, "systemctl", "stop", SERVER)
-    assert not is_held(lab, active)
+    assert is_held(lab, active)
     assert acted(lab, "resume", "cms")[:2] == (0, [])
+    assert not is_held(lab, active)
 
 
 def test_with_restart_the_terminals_are_told_and_the_change_restarts_nothing(lab):
@@ -229,9 +229,7 @@ def test_with_restart_the_terminals_are_told_and_the_change_restarts_nothing(lab
             shows("salt-run cmha.pause mgmt site=lab stop=True confirm=True")
         wait_for(lab, host, f"systemctl is-active {AGENT}", 180)
         wait_for_roles(lab, host)
-    lab.state(MGMT, "cmha")
-    assert "cmha-hold" not in lab.cib(host), "without the key, an existing pair stays as it is"
-    with pillar(lab, "site: lab", "site: lab\n  stop_by_hand: hold"), uninterrupted(lab):
+    with uninterrupted(lab):
         lab.state(MGMT, "cmha")
     assert "cmha-hold" in lab.cib(host)
 
@@ -245,21 +243,25 @@ def test_a_reboot_does_not_hold(lab, active):
     assert healing.last_entry(lab, "cms", "stop") == last_stop
 
 
-def test_a_crash_of_the_host_fails_over_in_spite_of_a_stop_by_hand(lab, active):
+def test_a_stop_by_hand_outlasts_a_crash_of_its_host(lab, active):
     lab.on(active, "systemctl", "stop", SERVER)
-    assert is_held(lab, active)
     lab.run("crash", active)
-    served(lab, peer(active))
+    wait_for(lab, peer(active), f"crm_mon -1 | grep -q '{SERVER}.*Started {peer(active)}'")
     rejoined(lab, active)
-    assert (active_node(lab), faults(lab)) == (peer(active), [])
+    assert ([processes(lab, host, JAVA) for host in CMS], codes(lab)) == ([[], []], [HELD])
+    lab.on(active, "systemctl", "start", SERVER, check=False)  # Pacemaker chooses the host
+    at_rest(lab, active, 180)
+    served(lab, active_node(lab))
+    assert (is_held(lab, active), faults(lab)) == (False, [])
 
 
 def test_a_host_whose_cluster_has_died_meanwhile_rejoins_without_a_restart(lab, active):
     lab.on(active, "systemctl", "stop", SERVER)
-    assert is_held(lab, active)
     lab.on(
         active, "sh", "-c", "pkill -KILL 'corosync|pacemaker'; systemctl stop pacemaker corosync"
     )
+    wait_for(lab, peer(active), f"crm_mon -1 | grep -q '{SERVER}.*Started {peer(active)}'")
+    assert is_allowed(lab, peer(active))
     served(lab, peer(active))
     process = show(lab, peer(active), "InvocationID")
     assert acted(lab, "rejoin", active)[:2] == (0, [])

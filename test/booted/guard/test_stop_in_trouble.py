@@ -81,32 +81,20 @@ def type_advice(lab, line):
     assert code == 0, screen
 
 
-@pytest.mark.parametrize("pair", PAIRS)
-def test_a_stop_after_failed_starts_names_the_pause_which_keeps_healing_from_a_restore(lab, pair):
-    active, hosts = begin(lab, pair), healing.PAIRS[pair]
-    pause = f"salt-run cmha.pause {pair} site=lab stop=True confirm=True"
+def test_a_stop_of_the_agent_after_failed_starts_keeps_healing_from_a_restore(lab):
+    """test_one_rule.py has the server's."""
+    active, hosts = begin(lab, "mgmt"), healing.PAIRS["mgmt"]
     with drop_in(lab, hosts, "[Service]\nExecStartPre=/bin/false\n"):
         lab.on(active, agent_of(active), "stop")
-        lab.on(active, "crm_resource", "--refresh", "--resource", service_of(active))
+        lab.on(active, "crm_resource", "--refresh", "--resource", AGENT)
         for host in hosts:
             healing.says(lab, host, "retries the start in", 300)
-        assert pause in " ".join(lab.typed("cmha.status", pair)[1].split())
-        for host in hosts:
-            healing.says(lab, host, "retries the start in ([2-9][0-9]|[0-9]{3}) s", 300)
-            at_rest(lab, host)
-            warning, advice = stop_and_listen(lab, host)
-            assert "doesn't hold" in warning
-            assert advice.endswith(pause)
-        assert stop_and_listen(lab, host) == [warning, advice], "a second stop is heard too"
-        type_advice(lab, advice)
-    for host in hosts:  # a healer that remembers no try would make the next one after 30 s
-        forget = "systemctl stop cmha-heal; rm -r /run/cmha-heal; systemctl start cmha-heal"
-        lab.on(host, "sh", "-c", forget)
-        healing.finds(lab, host, "whole")
+        at_rest(lab, active)
+        assert "stays stopped" in stop_and_listen(lab, active)[0]
     healing.looks_for(lab, active, 45)
     assert [show(lab, host, "MainPID") for host in hosts] == ["0", "0"]
-    assert acted(lab, "resume", pair)[0] == 0
-    wait_for_service(lab, active_node(lab, pair))
+    assert acted(lab, "resume", "mgmt")[0] == 0
+    wait_for_service(lab, active_node(lab, "mgmt"))
 
 
 @pytest.mark.parametrize("pair", PAIRS)
@@ -119,7 +107,7 @@ def test_a_pause_succeeds_though_a_start_fails_after_it_has_begun(lab, pair):
         lab.on(active, "crm_resource", "--refresh", "--resource", service_of(active))
         wait_for(lab, active, "crm_mon -1 | grep -q Starting")
         code, _, report = acted(lab, "pause", pair, "stop=True")
-        assert "FAILED" in lab.on(active, "crm_mon", "-1")
+        assert "Starting" not in lab.on(active, "crm_mon", "-1")
     resumed = acted(lab, "resume", pair)[0]
     assert code == 0, report["error"]
     assert resumed == 0
@@ -215,7 +203,7 @@ def test_a_start_of_the_default_target_does_not_end_a_hold(lab, pair):
     was_held = is_held(lab, active)
     lab.on(active, "systemctl", "start", service_of(active))
     assert was_held
-    wait_for(lab, active, "[ ! -e /var/run/cmha-hold ]", 120)
+    assert not is_held(lab, active)
 
 
 @pytest.mark.parametrize("signal", ["KILL", "TERM"])
@@ -230,7 +218,7 @@ def test_the_end_of_a_supervisor_to_which_the_agent_is_bound_is_a_death(lab, sig
         lab.on(active, "pkill", f"-{signal}", "-f", SUPERVISOR_PROCESS)
         is_new = f"[ $(systemctl show --value --property=InvocationID {AGENT})x != {process}x ]"
         is_back = f"{is_new} && systemctl is-active --quiet {AGENT}"
-        wait_for(lab, active, f"test -e /run/cmha-hold/{AGENT} || {{ {is_back}; }}", 180)
+        wait_for(lab, active, f"cibadmin --query | grep -q cmha-stopped || {{ {is_back}; }}", 180)
         was_held = is_held(lab, active)
         lab.on(active, "systemctl", "start", AGENT)
     at_rest(lab, active, 180)
@@ -272,7 +260,7 @@ def as_before_pacemaker_1_1_17(lab, hosts):
 
 
 @pytest.mark.parametrize("pair", PAIRS)
-def test_pacemaker_ends_a_hold_though_it_does_not_name_the_node(lab, pair):
+def test_a_stop_holds_though_pacemaker_does_not_name_the_node(lab, pair):
     active = begin(lab, pair)
     service = service_of(active)
     with as_before_pacemaker_1_1_17(lab, healing.PAIRS[pair]):
@@ -284,7 +272,7 @@ def test_pacemaker_ends_a_hold_though_it_does_not_name_the_node(lab, pair):
             assert (is_held(lab, active), active_node(lab, pair)) == (True, active)
             lab.on(active, "crm_resource", "--restart", "--resource", service)
             at_rest(lab, active, 180)
-            assert not is_held(lab, active)
+            assert (is_held(lab, active), show(lab, active, "MainPID")) == (True, "0")
         finally:
             lab.on(active_node(lab, pair), "systemctl", "start", service)
     wait_for_service(lab, active_node(lab, pair))
@@ -327,4 +315,4 @@ def test_a_stop_on_a_host_that_has_not_rejoined_after_a_boot_is_answered(lab):
         said = stop_and_listen(lab, standby)
     finally:
         assert acted(lab, "rejoin", standby)[0] == 0
-    assert "isn't in its cluster" in said[0]
+    assert "isn't a member of its cluster" in said[0]

@@ -23,7 +23,7 @@ def lab(ready):
         lab.run("activity.py")
 
 
-def test_an_existing_pair_changes_only_when_pillar_asks(lab):
+def test_a_pair_heals_unless_pillar_says_no(lab):
     def heals():
         lab.salt(CMS, "state.apply", "cmha")
         return "cmha-self-heal" in lab.cib("cms1"), lab.code(
@@ -33,10 +33,9 @@ def test_an_existing_pair_changes_only_when_pillar_asks(lab):
     with holding_still(lab, "cms"):
         with pillar(lab, f"self_heal: {SECONDS}s", "self_heal: false"):
             assert heals() == (False, False)
-        with pillar(lab, f"self_heal: {SECONDS}s", ""):
-            assert heals() == (False, False)
-            assert "self_heal: true" in lab.shown("cmha.preflight", "pair=cms")[0]
         assert "the constraint for self-healing" in lab.shown("cmha.plan", "pair=cms")[0]
+        with pillar(lab, f"self_heal: {SECONDS}s", ""):
+            assert heals() == (True, True)
         with pillar(lab, "    properties: {", "    purge: true\n    properties: {"):
             assert heals() == (True, True)
     adopted = lab.runner("cmha.adopt", "cms1")[1]["pillar"]["cmha"]["pairs"]["cms"]

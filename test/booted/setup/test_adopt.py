@@ -82,7 +82,12 @@ def test_its_own_pillar_takes_it_over(lab, by_pcs):
     code, data = lab.runner("cmha.plan")
     plan = data["sites"]["lab"]["cms"]
     assert (code, data["errors"], plan["restart"]["changes"]) == (0, [], {})
-    assert set(plan["cluster"]["changes"]) == {"alerts:cmha", "properties:no-quorum-policy"}
+    assert set(plan["cluster"]["changes"]) == {
+        "alerts:cmha",
+        "properties:no-quorum-policy",
+        "tags:cmha-start-guard",
+        "tags:cmha-hold",
+    }
     assert not plan["cluster"]["disruptive"]
 
     done = lab.orchestrate()

@@ -8,6 +8,7 @@ from day_two import KEY_FILE, SERVER, at_rest, configuration, corosyncs, served
 from labs import CMS, booted_pair
 
 FILES = "find /etc/corosync /etc/default /etc/systemd/system -type f,l -printf '%p %T@\\n' | sort"
+TAGS = ("tags:cmha-start-guard", "tags:cmha-hold")
 
 
 def server(lab, resource):
@@ -60,7 +61,7 @@ def test_a_pair_of_the_guide(ready):
         before = server(lab, SERVER)
         lab.write_pillar(adopt(lab))
         operations = {f"{SERVER}:operations:{each}" for each in ("start", "stop", "monitor 30s")}
-        assert additions(lab) == {"alerts:cmha", *operations}
+        assert additions(lab) == {"alerts:cmha", *TAGS, *operations}
         take_over(lab, SERVER)
         assert server(lab, SERVER) == before
 
@@ -76,6 +77,8 @@ def test_a_pair_of_crmsh_with_fencing(ready):
         lab.write_pillar(printed)
         assert additions(lab) == {
             "alerts:cmha",
+            *TAGS,
+            *(f"ipmi-{host}:operations:stop" for host in CMS),
             "properties:no-quorum-policy",
             "properties:cluster-recheck-interval",
             "ipmi-cms1:params:pcmk_delay_base",

@@ -24,14 +24,20 @@ def test_the_guide_by_hand_gives_the_same_and_is_gone_on_with(lab, orchestrated,
     lab.run("reset", *pair.hosts)
     follow(lab, pair, names=pair.hosts)
     active, pid = running(lab, pair)
-    model = pure("cib.configuration").model
+
+    def model(xml):
+        """Without the pair's record."""
+        found = pure("cib.configuration").model(xml)
+        found["properties"].pop("cmha-served", None)
+        return found
+
     guide, formula = model(lab.cib(pair.hosts[0])), model(orchestrated[name])
 
     # Deliberate: the alert that feeds the events, and operations with time limits of minutes, where the
     # guide's primitive has none; the one property that the lab's pillar has; and the constraint by which a
-    # new pair with cmha's agent heals, and the tags of the start guard and of a stop by hand. All else is
+    # pair with cmha's agent heals, and the tags of the start guard and of a stop by hand. All else is
     # equal.
-    tags = {"cmha-start-guard", "cmha-hold"} if name == "mgmt" else {"cmha-start-guard"}
+    tags = {"cmha-start-guard", "cmha-hold"}
     assert (set(formula.pop("tags")), guide.pop("tags")) == (tags, {})
     assert set(formula.pop("locations")) == ({"cmha-self-heal"} if name == "mgmt" else set())
     assert not guide.pop("locations")
@@ -56,10 +62,9 @@ def test_the_guide_by_hand_gives_the_same_and_is_gone_on_with(lab, orchestrated,
     states = done.steps[configure]["changes"]["ret"][pair.hosts[0]].values()
     (state,) = (each for each in states if each["changes"])
     ours = (f"{pair.service}:operations", "alerts:cmha", "properties:dc-deadtime")
+    ours += ("tags:cmha-", "locations:cmha-")
     assert all(any(each in path for each in ours) for path in state["changes"])
-    # a pair that exists heals and is guarded only when pillar asks
-    expected = {**model(orchestrated[name]), "locations": {}, "tags": {}}
-    assert model(lab.cib(pair.hosts[0])) == expected
+    assert model(lab.cib(pair.hosts[0])) == model(orchestrated[name])
 
 
 def test_the_agents_mode_is_the_other_deliberate_difference(lab, orchestrated):

@@ -39,15 +39,13 @@ def test_a_server_that_still_uses_the_old_database_is_poor_and_each_stop_says_so
     assert status(lab)[0] == 0
     with during(lab, naming(COPY), *CMS):
         code, report = status(lab)
-        assert (code, codes(report)) == (1, ["database-changed"])
-        (line,) = report["problems"]
-        assert IN_USE in line and COPY in line
+        assert (code, set(codes(report))) == (1, {"database-changed", "start-refused"})
+        assert all(IN_USE in line and COPY in line for line in report["problems"])
         assert "database-changed" in codes(lab.runner("cmha.preflight")[1])
-        for command in (("failover", "cms", "test=True"), ("restart", "cms"), ("leave", here)):
-            code, shown = lab.typed(f"cmha.{command[0]}", *command[1:])
-            print(shown)
-            assert (code, shown.count(COPY)) == (0, 1)
-        assert acted(lab, "failover", "cms", "drill=True")[:2] == (1, ["database-changed"])
+        code, shown = lab.typed("cmha.restart", "cms")
+        assert (code, COPY in shown) == (0, True)
+        for command in (("failover", "cms"), ("leave", here), ("failover", "cms", "drill=True")):
+            assert acted(lab, *command)[0] == 1
     assert (status(lab)[0], active_node(lab)) == (0, here)
 
 
@@ -60,8 +58,8 @@ def test_the_database_is_known_by_the_connections_of_a_server_that_cmha_has_neve
     with during(lab, naming(COPY), *CMS):
         lab.on(active_node(lab), "rm", "-f", "/run/cmha-database.json")
         code, report = status(lab)
-    assert (code, codes(report)) == (1, ["database-changed"])
-    assert "192.0.2.2:5432" in report["problems"][0]
+    assert (code, "database-changed" in codes(report)) == (1, True)
+    assert any("192.0.2.2:5432" in line for line in report["problems"])
 
 
 def test_a_name_that_leads_to_the_copy_by_now_is_a_warning_before_each_stop(lab):

@@ -6,7 +6,6 @@ from guide import wait_for
 from labs import CMS
 from starts_by_hand import service_of
 
-HOLDS = "/run/cmha-hold"
 _SCREEN = "/root/terminal"
 # A login on a pseudo-terminal, which wall finds as it finds that of ssh
 _LOGIN = f"sleep infinity | script --quiet --flush --command 'login -f root' {_SCREEN}"
@@ -17,7 +16,7 @@ def record_of(host):
 
 
 def is_held(lab, host):
-    return lab.code(host, "test", "-e", HOLDS) == 0
+    return 'name="cmha-stopped"' in lab.cib(host)
 
 
 def wait_for_monitor(lab, host):
@@ -28,7 +27,7 @@ def wait_for_monitor(lab, host):
 
 
 def wait_for_watch(lab, host):
-    """Until systemd would tell the resource agent of a stop."""
+    """Until systemd would tell the start guard of a stop."""
     wait_for(lab, host, f"systemctl is-active --quiet cmha-hold@{service_of(host)}", 30)
 
 

@@ -128,11 +128,13 @@ def test_ctrl_c_during_the_start_leaves_no_constraint(lab):
     assert_the_site_serves(lab, began)
 
 
-def test_the_other_host_gets_a_server_that_dies_at_each_start(lab):
+def test_only_force_gives_the_other_host_a_server_that_dies_at_each_start(lab):
     pause(lab)
     began = time.monotonic()
     with during(lab, setting("server", DIES), "cms2"):
-        shown = typed(lab, RESUME)
+        assert "force=True" in typed(lab, RESUME, code=1)
+        assert (list_paused(lab), set(list_servers(lab, began))) == (["cms", "mgmt"], {"cms2"})
+        shown = typed(lab, f"{RESUME} force=True")
     assert re.search(f"{SERVER} .*cms1.*, because .*cms2", shown)
     assert active_node(lab) == "cms1"
     assert_no_constraint_is_left(lab)
@@ -167,7 +169,7 @@ def test_a_forgotten_agent_is_found_before_the_database_is_upgraded(lab):
     assert_the_site_serves(lab, began)
 
 
-def test_a_first_start_that_fails_again_and_again_is_not_called_starting(lab):
+def test_a_first_start_that_fails_is_not_repeated_and_not_called_starting(lab):
     holder = active_node(lab)
     pause(lab)
     began = time.monotonic()
@@ -176,10 +178,8 @@ def test_a_first_start_that_fails_again_and_again_is_not_called_starting(lab):
         refusal = typed(lab, RESUME, code=1)
         shown = typed(lab, STATUS, code=2)
         assert not re.search("may still be starting|; wait", shown)
-        assert "failed to start" in row(shown, "cms")
-        assert re.search(r"has failed \d+ times", shown)
-        assert [each in shown for each in (PAUSE, RESUME)] == [True, True]
-        assert re.search(f"keeps restarting.*{re.escape(PAUSE)}", refusal)
+        assert (RESUME in shown, PAUSE in refusal) == (True, True)
+        assert list_servers(lab, began) == [holder]
     typed(lab, RESUME)
     assert active_node(lab) == holder
     assert_the_site_serves(lab, began)

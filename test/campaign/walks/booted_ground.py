@@ -161,6 +161,9 @@ class BootedGround:
         codes = {it: self._lab.code("master", "sh", "-c", said.format(it)) for it in HOSTS["cms"]}
         return [host for host, code in codes.items() if code == 0]
 
+    def list_unmeant_servers(self):
+        return []  # the stand-in doesn't note its database; guard/test_one_rule.py has these cases
+
     def list_resets(self):
         return []  # these hosts have no watchdogs
 

@@ -54,7 +54,7 @@ fi
     echo "$cib" | grep -E 'name="cmha-pause"|"cli-|name="standby"'
     echo "$state" | grep -Eo '(Node|Online|OFFLINE).*|(Started|FAILED|Stopped).*|on [a-z]+[12] returned'
     systemctl is-enabled "$1"
-    ls /run/cmha-hold /run/reboot-required 2>&1
+    ls /run/reboot-required 2>&1; grep -c cmha-stopped /var/lib/pacemaker/cib/cib.xml || :
     dpkg-query --show harmless 2>&1
 } | cksum | tr ' ' -
 """

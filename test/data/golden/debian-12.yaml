@@ -274,6 +274,8 @@ cms1:
         rsc_defaults: {resource-stickiness: '100'}
         serves: cloudera-scm-server
         tags:
+          cmha-hold:
+            references: [cloudera-scm-server]
           cmha-start-guard:
             references: [cloudera-scm-server]
   cmha.corosync:
@@ -474,10 +476,12 @@ cms1:
         user: root
     cmha start guard:
       file.managed:
-        context: {alert_agent: /usr/lib/cmha/alert, failover: '''salt-run cmha.failover cms site=east''',
-          node: cms1, peer: cms2, peers_port: 192.0.2.12/7180, recover: '''salt-run cmha.recover site=east''',
-          resource: cloudera-scm-server, roles_agent: '''''', service: cloudera-scm-server, spool: /var/spool/cmha/alerts,
-          units: cloudera-scm-server}
+        context: {alert_agent: /usr/lib/cmha/alert, directories: /var/lib/cloudera-scm-server, failover: '''salt-run
+            cmha.failover cms site=east''', node: cms1, packages: '''cloudera-manager-server cloudera-manager-daemons''',
+          pause: '''salt-run cmha.pause cms site=east''', peer: cms2, peers_port: 192.0.2.12/7180, properties: /etc/cloudera-scm-server/db.properties,
+          recover: '''salt-run cmha.recover site=east''', resource: cloudera-scm-server, resume: '''salt-run
+            cmha.resume cms site=east''', roles_agent: '''''', service: cloudera-scm-server, skipped: '''''',
+          spool: /var/spool/cmha/alerts, units: cloudera-scm-server}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -490,6 +494,51 @@ cms1:
         user: root
     cmha systemd knows the start guard:
       cmd.run: {name: systemctl daemon-reload}
+  cmha.hold:
+    cmha /etc/systemd/system/cloudera-scm-server.service.d/cmha-hold.conf:
+      file.managed:
+        context:
+          services: [cloudera-scm-server]
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cloudera-scm-server.service.d/cmha-hold.conf
+        onchanges_in:
+        - {cmd: cmha systemd reports a stop by hand}
+        source: salt://cmha/files/hold/cmha-hold.conf
+        template: jinja
+        user: root
+    cmha /etc/systemd/system/cmha-hold@.service:
+      file.managed:
+        context:
+          services: [cloudera-scm-server]
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cmha-hold@.service
+        onchanges_in:
+        - {cmd: cmha systemd reports a stop by hand}
+        source: salt://cmha/files/hold/cmha-hold@.service
+        template: jinja
+        user: root
+    cmha /etc/systemd/system/multi-user.target.d/cmha-hold.conf:
+      file.managed:
+        context:
+          services: [cloudera-scm-server]
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/multi-user.target.d/cmha-hold.conf
+        onchanges_in:
+        - {cmd: cmha systemd reports a stop by hand}
+        source: salt://cmha/files/hold/cmha-hold-at-boot.conf
+        template: jinja
+        user: root
+    cmha systemd reports a stop by hand:
+      cmd.run: {name: systemctl daemon-reload && systemctl start cmha-hold@cloudera-scm-server.service}
   cmha.identity:
     cmha whose cluster is here:
       cmha_corosync.no_other_cluster:
@@ -780,7 +829,7 @@ mgmt1:
         backup: minion
         check_cmd: sh -n
         context: {agent_processes: '^(SUPERVISOR_PROCESS_NAME=|CONF_DIR=/.*/)[0-9]+-cloudera-mgmt-', agent_stop: next_stop_hard,
-          pause_command: salt-run cmha.pause mgmt site=east, resource: cloudera-scm-agent, service: cloudera-scm-agent}
+          service: cloudera-scm-agent}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -1258,10 +1307,12 @@ mgmt1:
         user: root
     cmha start guard:
       file.managed:
-        context: {alert_agent: /usr/lib/cmha/alert, failover: '''salt-run cmha.failover mgmt site=east''',
-          node: mgmt1, peer: mgmt2, peers_port: 192.0.2.22/9000, recover: '''salt-run cmha.recover site=east''',
-          resource: cloudera-scm-agent, roles_agent: /usr/lib/ocf/resource.d/cm/agent, service: cloudera-scm-agent,
-          spool: /var/spool/cmha/alerts, units: cloudera-scm-agent}
+        context: {alert_agent: /usr/lib/cmha/alert, directories: '''''', failover: '''salt-run cmha.failover
+            mgmt site=east''', node: mgmt1, packages: '''cloudera-manager-agent cloudera-manager-daemons''',
+          pause: '''salt-run cmha.pause mgmt site=east''', peer: mgmt2, peers_port: '''''', properties: '''''',
+          recover: '''salt-run cmha.recover site=east''', resource: cloudera-scm-agent, resume: '''salt-run
+            cmha.resume mgmt site=east''', roles_agent: /usr/lib/ocf/resource.d/cm/agent, service: cloudera-scm-agent,
+          skipped: '''''', spool: /var/spool/cmha/alerts, units: cloudera-scm-agent}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -1308,7 +1359,6 @@ mgmt1:
     cmha /etc/systemd/system/cloudera-scm-agent.service.d/cmha-hold.conf:
       file.managed:
         context:
-          agent: /usr/lib/ocf/resource.d/cm/agent
           services: [cloudera-scm-agent]
         dir_mode: '0755'
         group: root
@@ -1323,7 +1373,6 @@ mgmt1:
     cmha /etc/systemd/system/cmha-hold@.service:
       file.managed:
         context:
-          agent: /usr/lib/ocf/resource.d/cm/agent
           services: [cloudera-scm-agent]
         dir_mode: '0755'
         group: root
@@ -1338,7 +1387,6 @@ mgmt1:
     cmha /etc/systemd/system/multi-user.target.d/cmha-hold.conf:
       file.managed:
         context:
-          agent: /usr/lib/ocf/resource.d/cm/agent
           services: [cloudera-scm-agent]
         dir_mode: '0755'
         group: root
@@ -1351,8 +1399,7 @@ mgmt1:
         template: jinja
         user: root
     cmha systemd reports a stop by hand:
-      cmd.run: {name: 'systemctl daemon-reload && if [ ! -e /var/run/cmha-hold ]; then systemctl start
-          cmha-hold@cloudera-scm-agent.service; fi'}
+      cmd.run: {name: systemctl daemon-reload && systemctl start cmha-hold@cloudera-scm-agent.service}
   cmha.identity:
     cmha whose cluster is here:
       cmha_corosync.no_other_cluster:
@@ -1497,8 +1544,7 @@ mgmt1:
     cmha ocf server agent:
       file.managed:
         check_cmd: sh -n
-        context: {agent_port: null, pause_command: salt-run cmha.pause mgmt site=east, port: null, resource: cloudera-scm-agent,
-          service: cloudera-scm-agent}
+        context: {agent_port: null, port: null, service: cloudera-scm-agent}
         dir_mode: '0755'
         group: root
         makedirs: true

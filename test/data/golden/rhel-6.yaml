@@ -152,6 +152,7 @@ cms1:
           package: iptables-services
           plugin: isn't there
   cmha.guard: isn't there
+  cmha.hold: isn't there
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:
@@ -184,7 +185,7 @@ mgmt1:
   cmha.agent:
     cmha ocf agent:
       file.managed:
-        context: {agent_stop: hard_stop_confirmed, pause_command: isn't there, resource: isn't there}
+        context: {agent_stop: hard_stop_confirmed}
   cmha.autostart:
     cmha START=yes:
       file.replace: {name: /etc/sysconfig/corosync}
@@ -353,10 +354,6 @@ mgmt1:
     cmha packages:
       cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
-  cmha.server:
-    cmha ocf server agent:
-      file.managed:
-        context: {pause_command: isn't there, resource: isn't there}
   cmha.upgrades:
     cmha no automatic upgrade:
       cmha_daemons.upgraded_by_people:

@@ -144,6 +144,7 @@ cms1:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.guard: isn't there
+  cmha.hold: isn't there
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:
@@ -164,7 +165,7 @@ mgmt1:
   cmha.agent:
     cmha ocf agent:
       file.managed:
-        context: {agent_stop: hard_stop_confirmed, pause_command: isn't there, resource: isn't there}
+        context: {agent_stop: hard_stop_confirmed}
   cmha.autostart:
     cmha START=yes:
       file.replace: {name: /etc/sysconfig/corosync}
@@ -325,8 +326,4 @@ mgmt1:
     cmha packages:
       cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
-  cmha.server:
-    cmha ocf server agent:
-      file.managed:
-        context: {pause_command: isn't there, resource: isn't there}
   cmha.upgrades: isn't there

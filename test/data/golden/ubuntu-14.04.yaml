@@ -128,6 +128,7 @@ cms1:
           id: OUTPUT cms2
           match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
   cmha.guard: isn't there
+  cmha.hold: isn't there
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:
@@ -143,7 +144,7 @@ mgmt1:
   cmha.agent:
     cmha ocf agent:
       file.managed:
-        context: {agent_stop: hard_stop_confirmed, pause_command: isn't there, resource: isn't there}
+        context: {agent_stop: hard_stop_confirmed}
   cmha.autostart:
     cmha corosync-qdevice not at boot:
       cmha_daemons.not_at_boot:
@@ -284,7 +285,3 @@ mgmt1:
     cmha no /etc/systemd/system/cmha-boot.service: isn't there
     cmha no /etc/systemd/system/pacemaker.service.d/cmha.conf: isn't there
     cmha no /usr/lib/cmha/pacemaker-stopped: isn't there
-  cmha.server:
-    cmha ocf server agent:
-      file.managed:
-        context: {pause_command: isn't there, resource: isn't there}

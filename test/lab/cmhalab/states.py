@@ -43,6 +43,10 @@ START_CLUSTER = """set -e
 service corosync start
 ! grep -q 'device {' /etc/corosync/corosync.conf || service corosync-qdevice start
 service pacemaker start"""
+# The pair's record names the shared directories of the lab that was saved. This one has copies of them.
+WITHOUT_RECORD = r'/ id="cmha-record"\/>/d; / id="cmha-record">/,/<\/cluster_property_set>/d'
+FORGET_RECORD = f"""cd /var/lib/pacemaker/cib 2>/dev/null && grep -qs cmha-record cib.xml || exit 0
+sed -i '{WITHOUT_RECORD}' cib.xml && chown hacluster:haclient cib.xml && rm -f cib.xml.sig"""
 UNTIL_STARTED = "until crm_mon -1 2>/dev/null | grep -q Started; do sleep 1; done"
 WITHOUT_COUNTERS = r" | sed -e '/^#/d' -e 's/\[[0-9:]*\]/[0:0]/'"
 MEMBERS = "the members"
@@ -52,8 +56,7 @@ LOOKS = {
     "Corosync's files": "sha256sum /etc/corosync/corosync.conf /etc/corosync/authkey",
     **{name: command + WITHOUT_COUNTERS for name, command in RULES.items()},
     MEMBERS: "crm_node --list | sort; corosync-quorumtool -s | grep -E '^(Nodes|Quorate|Flags)'",
-    "the CIB's epoch": "cibadmin --query | grep -o ' epoch=.[0-9]*' | head -1",
-    "the CIB": "cibadmin --query --scope configuration",
+    "the CIB": f"cibadmin --query --scope configuration | sed '{WITHOUT_RECORD}'",
     "what Pacemaker runs": "crm_mon -1 | grep -c Started; crm_mon -1 | grep -A9 Failed",
     PAGES: "for address in {servers}; do"
     " curl -s -o /dev/null -m 5 -w '%{{http_code}}\n' http://$address:7180/; done | sort",
@@ -285,6 +288,7 @@ def _wake(lab, snapshot):
         rules = {host: looks[name] for host, looks in saved.items() if looks[name]}
         hosts.on_each(lab, list(rules), save.replace("save", "restore"), stdin=rules)
     running = [host for host, looks in saved.items() if looks[MEMBERS]]
+    hosts.run_on_each(lab, running, "sh", "-c", FORGET_RECORD)
     hosts.run_on_each(lab, running, "sh", "-c", START_CLUSTER)
     minions.wait_for(lab, lab.hosts)
     # a look costs more than this, and the first election of a cluster takes its time

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 import facts
 
+from played import guard
 from played.protection import Protection
 from played.world import LONG_AGO, ROLES, Flaw, Process, place
 
@@ -105,6 +106,16 @@ def needs(pair, host):
         "files": {},
         "replaced": _list_replaced(pair, host) if runs else {},
     }
+    if differences := guard.list_differences(pair, host) if host.has_cluster else {}:
+        found["differences"] = [
+            {
+                "item": "packages" if subject == "packages" else "database",
+                "subject": subject,
+                "text": text,
+                "is_refused": not host.maintenance,
+            }
+            for subject, text in differences.items()
+        ]
     if Flaw.REFUSED in host.flaws and not found["reach"]["fault"]:
         refusal = {"refusal": "certificate has expired", "has_expired": True, "instance": None}
         found["admission"] = {"to": found["reach"]["to"], **refusal}
@@ -364,7 +375,7 @@ def _failed_start(pair, failed):
 
 def _planned_work(pair, host):
     """As ``planned_work.seen``."""
-    if host.maintenance != "pause" and host.held_since is None:
+    if host.maintenance != "pause" and not (host.stop and host.has_cluster):
         return None
     off = dict(urllib.parse.parse_qsl(host.mark)).get("off")
     runs, settings = host.process is not Process.NONE, _SETTINGS[pair.role]
@@ -382,9 +393,13 @@ def _planned_work(pair, host):
     }
 
 
+def _stop_by_hand(pair, stop):
+    return {"stopped_by_hand": _epoch(pair, stop.since), "stopped_on": stop.node}
+
+
 def health(pair, host):
     """As ``cmha_host.health``."""
-    is_server, is_held = pair.role == "server", host.held_since is not None
+    is_server, is_held = pair.role == "server", bool(host.stop) and host.has_cluster
     is_left = host.process is Process.STUCK or (is_held and bool(host.roles))
     # the process is there long before a slow start has ended
     is_starting = pair.where is host and pair.operation and pair.operation[0] == "start"
@@ -405,7 +420,7 @@ def health(pair, host):
             "unfit": Flaw.MASKED in host.flaws,
             "every": 30,
             "owner": None,
-            **({"stopped_by_hand": _epoch(pair, host.held_since)} if is_held else {}),
+            **(_stop_by_hand(pair, host.stop) if is_held else {}),
         },
         "answers": pair.gives_page(host) if is_server else None,
         "broken": "its login page has the status 500" if has_error_page else None,

@@ -23,6 +23,9 @@ _RESTART_SECONDS = 15
 _WATCHDOG = """<cluster_property_set id="cib-bootstrap-options">
   <nvpair id="watchdog" name="stonith-watchdog-timeout" value="45s"/>
 </cluster_property_set>"""
+_STOP = """<cluster_property_set id="cmha-record">
+  <nvpair id="stopped" name="cmha-stopped" value="version=1"/>
+</cluster_property_set>"""
 _FILES = Path(healer.__file__).resolve().parents[4] / "cmha/files/heal"
 
 
@@ -198,7 +201,8 @@ def _cib(pair):
         for each in pair.hosts
         if each.has_points
     ]
-    return f"""<cib><configuration><crm_config>{_WATCHDOG if pair.watchdogs else ""}</crm_config><nodes/>
+    return f"""<cib><configuration><crm_config>{_WATCHDOG if pair.watchdogs else ""}
+      {_STOP if pair.stop else ""}</crm_config><nodes/>
       <resources>
         <primitive id="{pair.resource}" class="ocf" provider="cm" type="{pair.role}"/>{"".join(devices)}
       </resources>

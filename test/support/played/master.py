@@ -10,7 +10,7 @@ from played import facts_of, guard, mishaps
 from played.protection import Protection
 from played.world import THIRD_HOST, Flaw, Process, place
 
-from _cmha.actions import clients
+from _cmha.actions import clients, first_start
 from _cmha.actions import pair as pair_actions
 from _cmha.checks import host_state, site_server, status_service
 from _cmha.cib import holder, pause_mark
@@ -41,6 +41,7 @@ _CONSTANTS = {
     "test.ping": True,
     "saltutil.is_running": [],
     "cib_disk.is_new": False,
+    "cmha_pause.is_saved": True,
     "crm.feature_set": "3.16.1",
 }
 
@@ -119,6 +120,7 @@ class Master(FakeMaster):
             (pair_actions, "Master", self),
             (clients, "Master", self),
             (clients, "time", clock),
+            (first_start, "time", clock),
             (status_service, "time", SimpleNamespace(time=lambda: facts_of.EPOCH)),
             (own_host, "find", lambda *_: self.runs_on),
             (journals, "from_mine", lambda *_: {}),
@@ -381,26 +383,23 @@ class _Jobs:
         """A start or a stop that is under way ends first."""
         self._need_cluster()
         self._wait(lambda: not self.pair.operation, STARTED_SECONDS)
-        where = self.pair.where
+        where, stop = self.pair.where, pause_mark.decode_notes(mark)["stop"]
+        if stop and self.host.maintenance == "pause":
+            mark = pause_mark.with_stop(self.host.mark, stop)
         self.pair.set_maintenance("pause", holder.put(mark, where.name) if where else mark)
         self.pair.is_paused = True
 
-    def cmha_pause_end(self):
+    def cmha_pause_end(self, stop=None):
         self._need_cluster()
         had_mark = self.host.maintenance == "pause"
+        if had_mark and stop not in (None, pause_mark.decode_notes(self.host.mark)["stop"]):
+            raise HostError(f"{self.host.name}: somebody has run cmha.pause meanwhile")
         if had_mark and not self.pair.where:
             self.pair.probe()
+        if self.host.maintenance:
+            self.pair.write_record(stop=None)
         self.pair.set_maintenance(None)
         self.pair.is_paused = False
-        return had_mark
-
-    def cmha_pause_end_and_start(self, resource, node, seconds, probes):
-        if probes:
-            self.cmha_pause_probe(resource)
-        self.pair.moves_to = self.pair.host(node)
-        had_mark = self.cmha_pause_end()
-        self.crm_resource_wait(seconds)
-        self.pair.moves_to = None
         return had_mark
 
     def cmha_pause_note_off(self, node):
@@ -423,15 +422,21 @@ class _Jobs:
         self.pair.stop_in_pause(self.host)
         return True
 
-    def cmha_pause_start_server(self, _resource, service):
+    def cmha_pause_start(self, _resource, service, _role, stop):
         was_stopped = self.host.process is Process.NONE
-        if not self.pair.start_unit(self.host):
+        if was_stopped and guard.find_holder(self.host):
+            self.pair.set_maintenance("pause", holder.put(self.host.mark, self.host.name))
+        is_due = self.host.maintenance and stop == pause_mark.decode_notes(self.host.mark)["stop"]
+        if not self.pair.start_unit(self.host, "resume" if is_due else "person"):
             raise HostError(f"{self.host.name}: the start of {service} failed")
+        if self.pair.role == "agent":  # its resource agent looks at once
+            self._wait(lambda: self.host.process is not Process.STARTING, STARTED_SECONDS)
+            if self.host.process is Process.NONE:
+                raise HostError(f"{self.host.name}: the start of {service} failed")
         return was_stopped
 
-    def cmha_pause_release(self):
-        self.host.is_released = not self.host.has_cluster
-        return self.host.is_released
+    def cmha_restart_force_next_start(self):
+        self.pair.release_stop(self.host)
 
     def cmha_pause_probe(self, _resource):
         self._need_cluster()
@@ -445,6 +450,9 @@ class _Jobs:
 
     def cmha_restart_restart(self, _resource, _seconds):
         """Stop and start are one transition, so the service stays on its host."""
+        if guard.judge(self.pair, self.host, "person") != guard.ALLOW:
+            raise HostError(f"{self.host.name}: the start guard refuses the start")
+        self.pair.release_stop(self.host)
         self.pair.begin_stop()
         self._move_to(self.host)
 

@@ -17,7 +17,7 @@ def could_serve(pair):
 def find_idle_host(pair):
     """Of a pair with a third host that has come to rest: one that should run the service, with nobody
     typing, and doesn't. A watchdog's reset is no crash."""
-    is_chosen = any(each.maintenance or each.held_since is not None for each in pair.hosts)
+    is_chosen = any(each.maintenance or each.stop for each in pair.hosts)
     if not pair.watchdogs or is_chosen or not pair.has_service or pair.running:
         return None
     # whether or not their clusters run now

@@ -97,6 +97,7 @@ class Start(NamedTuple):
     version: str
     database: str
     is_restart: bool  # by systemd
+    is_meant: bool = True  # on the site's own database, and not by itself during a restore
 
 
 @dataclass(eq=False)
@@ -122,9 +123,9 @@ class Host:
     # The service's unit. ``restarts`` are systemd's, since a start that wasn't Pacemaker's.
     is_enabled: bool = False
     restarts: int | None = None
-    held_since: int | None = None
     # The life of the service's process. The resource agent counts the deaths, and weighs a move until then.
     began: int = LONG_AGO
+    began_with: guard.Record | None = None
     serves_from: int = LONG_AGO
     hangs_from: int | None = None
     life: deaths.Life = field(default_factory=deaths.Life)
@@ -135,8 +136,10 @@ class Host:
     maintenance: str | None = None
     mark: str = ""
     epoch: int = 0
-    # Its guard was told that the pause in that CIB has ended
-    is_released: bool = False
+    # The pair's record, in that CIB
+    served: guard.Record | None = None
+    meant: guard.Record | None = None
+    stop: guard.Stop | None = None
     # Transient and private node attributes
     attributes: dict = field(default_factory=dict)
     has_had_points: bool = False
@@ -190,6 +193,7 @@ class Pair:
         first = 11 if name == "cms" else 21
         self.hosts = [Host(f"{name}{n + 1}", f"192.0.2.{first + n}") for n in range(2)]
         self.begin_on(self.hosts[0])
+        self.write_record(served=self.describe(self.hosts[0]))
         self.watchdogs = Watchdogs(self) if protection is Protection.QNETD else None
         self.has_service, self.waits_for_all, self.is_paused = True, False, False
         self.database, self.stopped_roles = VERSION, frozenset()
@@ -216,6 +220,20 @@ class Pair:
 
     def host(self, name):
         return next(each for each in self.hosts if each.name == name)
+
+    def describe(self, host):
+        names_database = self.role == "server" and Flaw.RESET not in host.flaws
+        return guard.Record(host.version, host.database_host if names_database else None)
+
+    def write_record(self, **properties):
+        for host in self.members:
+            if any(getattr(host, name) != value for name, value in properties.items()):
+                vars(host).update(properties, epoch=host.epoch + 1)
+
+    @property
+    def stop(self):
+        """By hand, in the CIB of the cluster."""
+        return next((each.stop for each in self.members), None)
 
     @property
     def members(self):
@@ -318,7 +336,7 @@ class Pair:
     def _is_found_dead(self):
         """While a stop by hand holds, the monitor succeeds."""
         host = self.where
-        return host is not None and host.process is Process.NONE and host.held_since is None
+        return host is not None and host.process is Process.NONE and not host.stop
 
     def counts_deaths(self, host):
         is_watched = host is self.where and host.is_member and not self.maintenance
@@ -344,7 +362,8 @@ class Pair:
         was_alive = is_in_start or host.process not in (Process.NONE, Process.STUCK)
         if was_alive:
             self._note_death(host)
-        if self.role == "agent" or not was_alive:
+        asker = "pacemaker" if is_in_start else "systemd"
+        if self.role == "agent" or not was_alive or self.ask_guard(host, asker) != guard.ALLOW:
             host.process, host.roles = Process.NONE, frozenset()
             return
         host.began, host.serves_from = self.site.now, self.site.now + host.start_seconds
@@ -361,38 +380,70 @@ class Pair:
         self.events.append(("end of a second", host, self.actor, is_needed or host is self.where))
         host.process, host.roles = Process.NONE, frozenset()
 
-    def start_unit(self, host):
-        """By a person or by cmha, past Pacemaker. Returns whether the start guard has allowed it."""
+    def start_unit(self, host, asker="person"):
+        """Past Pacemaker. Returns whether the start guard has allowed it."""
         if host.process is not Process.NONE:
             return True
-        if not guard.allows(self, host):
+        if self.ask_guard(host, asker) != guard.ALLOW:
             return False
-        host.held_since, host.restarts = None, 0
-        self._begin_process(host)
+        host.restarts = 0
+        self._begin_process(host, is_asked_for=asker in ("person", "resume"))
         host.process = Process.STARTING
         return True
 
+    def ask_guard(self, host, asker):
+        """Its answer, and what it then writes into the record."""
+        answer = guard.judge(self, host, asker)
+        if answer == guard.ALLOW:
+            self.renew(host)
+            served = host.served and host.served._replace(version=host.version)
+            self.write_record(served=served, stop=None)
+        elif answer == guard.LEAVE:
+            self.write_record(stop=None)
+            for each in self.members:
+                self.clean_up(each, self.resource)
+            self.probe()
+        return answer
+
+    def renew(self, host):
+        if guard.list_differences(self, host):
+            self.write_record(meant=self.describe(host))
+
+    def release_stop(self, host):
+        """For Pacemaker's next start there."""
+        self.renew(host)
+        self.write_record(stop=host.stop and host.stop._replace(released=host.name))
+
     def stop_unit(self, host):
         """By a person. An agent's roles keep running."""
-        is_managed = host is self.where and host.is_member and not self.maintenance
-        if is_managed and host.process is not Process.NONE and not self.operation:
-            host.held_since = self.site.now
+        peer = self.peer(host)
+        is_standby = self.where is peer and peer.is_member
+        if host.is_member and not (is_standby or host.stop or "stop" in guard.read_mark(host)):
+            is_holder = self.where is host or not guard.list_differences(self, host)
+            self.write_record(
+                stop=guard.Stop(host.name, self.site.now, host.name if is_holder else None)
+            )
+            if not self.where and not self.maintenance:
+                self.clean_up(host, self.resource)
+        if self._is_in_start(host) and host.stop:
+            self.operation = None
         host.process, host.restarts = Process.NONE, None
 
     def stop_in_pause(self, host):
         host.process, host.roles, host.restarts = Process.NONE, frozenset(), None
-        host.is_released = not host.is_member
 
-    def _begin_process(self, host, is_restart=False):
+    def _begin_process(self, host, is_restart=False, is_asked_for=False):
         """A newer server upgrades the database before anything else."""
         if self.role == "server" and self.finds_database(host):
-            self.starts.append(Start(host.name, host.version, self.database, is_restart))
+            is_meant = is_asked_for or not self.is_being_restored
+            self.starts.append(Start(host.name, host.version, self.database, is_restart, is_meant))
             if host.version == NEWER != self.database:
                 self.database = NEWER
                 self.events.append(("upgrade", host, self.actor, True))
         else:
-            self.starts.append(Start(host.name, host.version, host.version, is_restart))
-        host.began = self.site.now
+            is_meant = self.role != "server" or Flaw.RESET in host.flaws
+            self.starts.append(Start(host.name, host.version, host.version, is_restart, is_meant))
+        host.began, host.began_with = self.site.now, self.describe(host)
         host.serves_from = host.began + host.start_seconds
 
     def note_failed_start(self, host, reason):
@@ -446,7 +497,7 @@ class Pair:
         is_stuck = host.process is not Process.NONE and Flaw.HANGING in host.flaws
         host.process, host.roles = Process.STUCK if is_stuck else Process.NONE, frozenset()
         if not is_stuck and host not in self.unclean:
-            self.where, self.operation, host.held_since = None, None, None
+            self.where, self.operation = None, None
 
     def cut_power(self, host):
         self.lose(host)
@@ -454,7 +505,7 @@ class Pair:
             self.watchdogs.note_crash(host)
         host.is_on, host.has_cluster, host.attributes = False, False, {}
         host.process, host.roles = Process.NONE, frozenset()
-        host.held_since, host.restarts, host.is_released = None, None, False
+        host.restarts = None
         host.patch = host.patch and "failed"
         self._forget_if_stopped()
 
@@ -481,7 +532,7 @@ class Pair:
             self.left_unmanaged.add(host)
         elif host.is_member:
             if host is self.where and not self.maintenance:
-                host.process, host.roles, host.held_since = Process.NONE, frozenset(), None
+                host.process, host.roles = Process.NONE, frozenset()
             self.take_for_off(host)
         self.leave(host)
 
@@ -521,7 +572,7 @@ class Pair:
         is_cold = not self.members
         for host in hosts:
             is_late = self.watchdogs and self.watchdogs.is_awaited(host)
-            host.has_cluster, host.is_released, host.stays_out = True, False, False
+            host.has_cluster, host.stays_out = True, False
             if is_late:
                 self.watchdogs.reset_latecomer(host)
                 return
@@ -538,6 +589,7 @@ class Pair:
         newest = max(self.members, key=lambda each: each.epoch, default=None)
         for host in self.members:
             host.maintenance, host.mark, host.epoch = newest.maintenance, newest.mark, newest.epoch
+            host.served, host.meant, host.stop = newest.served, newest.meant, newest.stop
         self.waits_for_all &= len(self.members) < 2
         self.probe()
 
@@ -548,14 +600,10 @@ class Pair:
             self.unclean |= self.left_unmanaged
 
     def probe(self):
-        """In a pause, that ends a hold."""
-        for host in self.members if self.maintenance == "pause" else ():
-            host.held_since = None
-        found = [
-            each
-            for each in self.members
-            if each.process is not Process.NONE or each.held_since is not None
-        ]
+        """Outside a pause, the host of a stop by hand says that it has the service."""
+        found = [each for each in self.members if each.process is not Process.NONE]
+        if not found and self.stop and not self.maintenance:
+            found = [each for each in self.members if each.name == self.stop.node]
         if found or (self.where in self.members and not self.operation):
             self.where = next(iter(found), None)
 
@@ -621,7 +669,7 @@ class Pair:
             host.process = Process.RUNS
             if host.restarts is not None:
                 host.served_version, self.served_last = host.version, host
-        elif is_restarted and guard.allows(self, host):
+        elif is_restarted and self.ask_guard(host, "systemd") == guard.ALLOW:
             host.restarts += 1
             self._begin_process(host, is_restart=True)
         else:
@@ -645,6 +693,8 @@ class Pair:
 
     def _note_service(self, host):
         peer, self.recovers_on = self.peer(host), None
+        if host.meant and host.began_with == host.meant:
+            self.write_record(served=host.meant, meant=None)
         if deaths.have_failed_alike(host.life, peer.life):
             self._lift_ban(peer)
             host.life.acquit(self.site.now, peer.life)
@@ -733,11 +783,21 @@ class Pair:
         if self.has_clients(self.where):
             is_at_fault = not self.is_fit(self.where)
             self.events.append(("end", self.where, self.actor, is_at_fault))
-        self.where.roles, self.where.held_since, self.recovers_on = frozenset(), None, None
+        self.where.roles, self.recovers_on = frozenset(), None
         self.where.process = Process.STUCK if Flaw.HANGING in self.where.flaws else Process.NONE
         self.operation = ("stop", self.site.now + 2 * TICK)
 
     def _begin_start(self, host):
+        answer = self.ask_guard(host, "pacemaker")
+        if answer == guard.HOLD:  # the resource agent says that it has started
+            self.where = host
+            return
+        if answer == guard.REFUSE:
+            self.failures[host, self.resource], self.stopped_on = "start", None
+            self.note_failed_start(host, "its start failed (refused)")
+            if self.site.now - self.peer(host).life.gave_way < deaths.MOVES_APART_SECONDS:
+                self._lift_ban(self.peer(host))
+            return
         is_second = self.peer(host).process is not Process.NONE
         self.events.append(("start", host, self.actor, is_second))
         could_go_on = self.is_fit(self.peer(host)) and self.candidates(self.members) != [host]

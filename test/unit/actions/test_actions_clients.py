@@ -263,7 +263,7 @@ def test_a_resume_that_starts_it_away_from_its_clients_moves_it_back(cut_off, pa
         pair.where, pair.services = ["cms2"], {"h1": "stopped", "h2": "running"}
 
     pair.maintenance, pair.services["h1"] = {"on": True, "ours": False}, "stopped"
-    pair.answers.update({"cmha_pause.end_and_start": end, "crm.plan": {"effects": []}})
+    pair.answers.update({"cmha_pause.end": end, "crm.plan": {"effects": []}})
     done = cmha_pause.resume({}, "east", BEHIND, force=False, confirm=True)
     assert done["error"].startswith("the pause has ended, but clients that connect to ")
     assert pair.where == ["cms1"]

@@ -276,20 +276,14 @@ def test_ctrl_c_in_the_wait_keeps_the_move_in_the_report(run, cm):
 
 @pytest.mark.parametrize("server", ["stopped", "running"])
 def test_resume_counts_the_hosts_that_reported_before_the_pause(run, cm, pair, server):
-    def end(_):
+    def end(*_):
         pair.maintenance, pair.services["h1"] = {"on": False, "ours": False}, "running"
 
     cm.reaches.update(never=[], mgmt=[])
     cm.heard["mgmt"] = cm.heard["worker1"]  # its pair was paused a moment ago
     run("pause")
     pair.maintenance, pair.services["h1"] = {"on": True, "ours": False}, server
-    pair.answers.update(
-        {
-            "cmha_pause.end": end,
-            "cmha_pause.end_and_start": lambda host, *_: end(host),
-            "crm.plan": {"effects": []},
-        }
-    )
+    pair.answers.update({"cmha_pause.end": end, "crm.plan": {"effects": []}})
     cm.reaches["worker2"] = []
     done = run("resume")
     assert (done["error"], counts(done)) == (None, [("cms1", 3, ["worker2"])])

@@ -37,7 +37,7 @@ def pair(pair):
     def health(host, known):
         return {**pair.health(host, known), "pause": pair.pause, **pair.more.get(host, {})}
 
-    def end(host):
+    def end(host, stop=None):
         was, pair.pause, pair.maintenance = pair.pause, None, {"on": False, "ours": False}
         if pair.is_told:  # Pacemaker goes by what runs, and starts it once
             runs = [name for host, name in NAMES.items() if pair.services[host] == "running"]
@@ -48,12 +48,6 @@ def pair(pair):
             }
         return bool(was)
 
-    def end_and_start(host, resource, node, seconds, probes):
-        if probes:
-            pair.answers["cmha_pause.probe"](host, resource)
-        pair.chosen = node
-        return end(host)
-
     def stop(host, resource, service, role):
         pair.services[host] = "stopped"
         pair.more.pop(host, None)
@@ -62,7 +56,6 @@ def pair(pair):
         {
             "cmha_host.health": health,
             "cmha_pause.end": end,
-            "cmha_pause.end_and_start": end_and_start,
             "cmha_maintenance.status": lambda host: pair.maintenance,
             "cmha_pause.stop": stop,
             "cmha_pause.probe": lambda host, resource: setattr(pair, "is_told", True),
@@ -134,14 +127,6 @@ def test_a_pause_names_a_holder(pair, pause, where, expected):
     assert (pause()["error"], [each.holder for each in marks]) == (None, [expected])
 
 
-def test_a_resume_releases_a_holder_outside_the_cluster(paused, resume, actions):
-    paused.running, paused.where, paused.chosen = {"h2"}, [], "cms2"
-    paused.services = dict.fromkeys(NAMES, "stopped")
-    assert (resume(False, force=True)["error"], actions) == (None, [])
-    resume(force=True)
-    assert actions[:3] == ["cmha_pause.release h1", "cmha_pause.probe h2", "cmha_pause.end h2"]
-
-
 def test_a_pause(pair, pause, master):
     marks = []
     pair.answers["cmha_pause.begin"] = lambda host, mark: marks.append(pause_mark.decode(mark))
@@ -210,12 +195,11 @@ def test_a_resume(paused, resume, actions):
     assert actions == ["cmha_pause.end h1", "cmha.verify h1+h2"]
 
 
-def test_pacemaker_is_told_of_a_service_that_was_stopped(paused, resume, actions):
+def test_a_service_that_was_stopped_starts_before_the_pause_ends(paused, resume, actions):
     paused.services["h1"] = "stopped"
     done = resume()
-    assert (done["error"], done["done"][0]) == (None, "told Pacemaker that cm is stopped")
-    # clients wait for each job, so the one that ends the pause does that
-    assert (paused.is_told, actions[0]) == (True, "cmha_pause.end_and_start h2")
+    assert (done["error"], done["done"][0]) == (None, "started cm on cms1, still in the pause")
+    assert actions[:3] == ["cmha_pause.start h1", "cmha_pause.probe h1", "cmha_pause.end h1"]
 
 
 def needs(version):
@@ -260,7 +244,8 @@ def test_a_pause_that_stops(pair, pause, actions):
 
 
 def test_a_pair_that_is_paused_is_stopped_too(paused, pause, actions):
-    assert (pause(stop=True)["steps"], actions) == (["stop cm"], ["cmha_pause.stop h1+h2"])
+    assert pause(stop=True)["steps"] == ["stop cm"]
+    assert actions == ["cmha_pause.begin h1", "cmha_pause.stop h1+h2"]
 
 
 def test_a_stop_that_fails_says_that_the_pair_is_paused(pair, pause):
@@ -281,8 +266,7 @@ def test_roles_that_outlive_their_agent_keep_no_pair_paused(paused, resume, acti
     paused.services["h1"], paused.more = "stopped", {"h1": LEFT}
     done = resume(force=force)
     assert (done["error"], done["steps"][0]) == (None, "stop any remaining processes of cm on cms1")
-    probe = ["cmha_pause.probe h1"] if force else []
-    assert actions[:-1] == ["cmha_pause.stop h1", *probe, "cmha_pause.end_and_start h2"]
+    assert actions[:-1] == [f"cmha_pause.{each} h1" for each in ("stop", "start", "probe", "end")]
     assert paused.is_told
 
 
@@ -294,6 +278,7 @@ def test_force_ends_a_pause_whatever_fails_before(paused, resume, step):
         "h1: no. If this is a false alarm, add force=True to continue anyway"
     )
     assert paused.pause
+    paused.services["h1"], paused.more = "stopped", {"h1": LEFT}
     assert "overridden by force=True: h1: no" in resume(force=True)["steps"]
     assert paused.pause is None
 
@@ -303,7 +288,7 @@ def test_force_starts_no_second_server(paused, resume, actions):
     paused.running, paused.services = {"h1"}, {"h1": "stopped", "h2": "running"}
     stop, paused.answers["cmha_pause.stop"] = paused.answers["cmha_pause.stop"], fails("h2: no")
     assert (resume(force=True)["error"], actions[-1]) == ("h2: no", "cmha_pause.stop h2")
-    assert actions[:-1] == ["cmha_pause.release h2"]
+    assert actions[:-1] == []
     paused.answers["cmha_pause.stop"] = stop
     assert "stop cm on cms2, outside the cluster" in resume(force=True)["steps"]
     assert (paused.pause, paused.services) == (None, {"h1": "running", "h2": "stopped"})
@@ -328,7 +313,7 @@ def test_nobody_waits_for_an_active_host_that_has_died(paused, resume, master):
     assert (
         resume(force=True)["next"] == "salt-run cmha.status shows whether the service has started"
     )
-    assert master.asked[-1] == ("cmha_pause.end",)
+    assert master.asked[-1] == ("cmha_pause.end", "")
 
 
 @pytest.mark.parametrize(

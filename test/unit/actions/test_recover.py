@@ -193,9 +193,7 @@ def test_a_dead_standby_is_off_on_a_persons_word(recover, unfenceable, pair):
     assert (done["is_done"], did, pair.unfit) == (True, ["cmha_start.alone h2"], {})
 
 
-def test_a_holder_outside_the_cluster_is_released_before_maintenance_mode_ends(
-    recover, pair, actions
-):
+def test_pacemaker_looks_again_before_maintenance_mode_ends(recover, pair, actions):
     def leave(host):
         pair.maintenance = {"on": False, "ours": False}
         pair.where, pair.services[host] = ["cms2"], "running"
@@ -206,7 +204,7 @@ def test_a_holder_outside_the_cluster_is_released_before_maintenance_mode_ends(
     pair.answers["cmha_start.alone"] = None  # in maintenance mode, Pacemaker starts nothing
     recover()
     ending = [each for each in actions if each.startswith(("cmha_pause", "cmha_maintenance.leave"))]
-    assert ending == ["cmha_pause.probe h2", "cmha_pause.release h1", "cmha_maintenance.leave h2"]
+    assert ending == ["cmha_pause.probe h2", "cmha_maintenance.leave h2"]
 
 
 def test_a_fencing_that_maintenance_mode_holds_back_isnt_given_up(recover, unfenceable, pair):

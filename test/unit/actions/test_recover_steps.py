@@ -177,16 +177,12 @@ def test_the_end_of_maintenance_mode_waits_for_a_fencing_that_is_due(played, los
     assert (played.recover().code, len(asked(played, "cmha_start.alone"))) == (0, waits)
 
 
-@pytest.mark.parametrize(("is_outside", "released"), [(True, ["cms2"]), (False, [])])
-def test_the_end_of_maintenance_mode_is_told_only_to_a_host_outside_the_cluster(
-    played, is_outside, released
-):
-    hosts = []
-    played.master.answers["cmha_pause.release"] = lambda host: hosts.append(host) or True
+@pytest.mark.parametrize("is_outside", [True, False])
+def test_the_orchestrations_maintenance_mode_ends(played, is_outside):
     if is_outside:
         played.choose("left")
     played.after(active=MAINTENANCE).recover()
-    assert (played.pair.maintenance, hosts) == (None, released)
+    assert played.pair.maintenance is None
 
 
 def test_maintenance_mode_stays_if_its_end_would_stop_the_service(played):

@@ -1,11 +1,14 @@
 """Where a resume has the service started, and what it says, when something has gone wrong in the pause."""
 # ruff: noqa: F811 (the fixtures are imported)
 
+import facts
 import pytest
 from masters import PAIR
 from pair_at_master import fails
 from paused_pair_at_master import (  # noqa: F401
+    ENDED,
     NEW,
+    OLD,
     PACKAGE,
     STARTING,
     codes,
@@ -44,7 +47,7 @@ def kill_holder(pair):
 
 
 def test_a_backup_leaves_the_service_on_the_second_host(stopped):
-    assert has_facts(resume(confirm=False)["steps"][1], "Pacemaker starts cm on cms2")
+    assert has_facts(resume(confirm=False)["steps"][0], "start cm on cms2")
     done = resume()
     assert (stopped.where, done["state"]["name"], done["state"]["nodes"]) == (
         ["cms2"],
@@ -68,17 +71,45 @@ def test_a_backup_leaves_the_service_on_the_second_host(stopped):
 )
 def test_the_other_host_gets_the_service_of_a_holder_that_can_not_have_it(stopped, changes, why):
     vars(stopped).update(changes)
-    assert has_facts(resume(confirm=False)["steps"][-2], f"on cms1, because  … {why}")
+    assert has_facts(
+        " ".join(resume(confirm=False)["steps"]), f"start cm on cms1 … because  … {why}"
+    )
     done = resume()
     assert (done["error"], stopped.where) == (None, ["cms1"])
-    assert has_facts(done["done"][-2], f"on cms1, because  … {why}")
+    assert has_facts(" ".join(done["done"]), f"on cms1, still in the pause, because  … {why}")
 
 
-def test_a_start_that_fails_on_the_holder_is_told(stopped):
-    stopped.failing = ["cms2"]
-    done = resume()
+def test_after_a_start_that_fails_on_the_holder_force_lets_pacemaker_try_both_hosts(stopped):
+    stopped.failing, stopped.looks = ["cms2"], [ENDED]
+    assert "force=True" in resume()["next"]
+    done = resume(force=True)
     assert done["error"] is None
     assert has_facts(done["done"][-2], "on cms1, because … cms2 … timed out")
+
+
+def differing(text, item="database"):
+    found = {"item": item, "subject": "it", "text": text, "is_refused": False}
+    return {"needs": {**facts.NEEDS, "packages": {PACKAGE: OLD}, "differences": [found]}}
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "is_refused"),
+    [([], ["h2"], False), (["h2"], ["h2"], True), (["h1", "h2"], ["h1", "h2"], False)],
+)
+def test_a_difference_is_meant_if_it_is_this_pauses_work_or_both_hosts_have_it(
+    pair, master, before, after, is_refused
+):
+    pair.more = dict.fromkeys(before, differing("another database"))
+    pause()
+    pair.more = dict.fromkeys(after, differing("another database"))
+    assert codes(resume()) == ["start-refused"] * is_refused
+
+
+def test_a_mount_that_both_hosts_have_lost_in_the_pause_is_never_meant(stopped, actions):
+    stopped.more = dict.fromkeys(("h1", "h2"), differing("/data isn't mounted on it", "mounts"))
+    assert (codes(resume()), actions) == (["start-refused"], [])
+    assert resume(force=True)["error"] is None
+    assert actions[:2] == ["cmha_restart.force_next_start h2", "cmha_pause.start h2"]
 
 
 def test_two_unfit_hosts_keep_the_pause(stopped, actions):
@@ -103,14 +134,15 @@ def test_a_doubt_on_the_start_is_a_warning(stopped, monkeypatch, host, is_told):
 
 
 def test_a_host_without_the_new_function_is_synchronized(stopped, master):
-    end = stopped.answers["cmha_pause.end_and_start"]
+    read = stopped.answers["cmha_pause.read_notes"]
+    master.synced.clear()
 
-    def end_once_synced(*arguments):
-        if (["h1"], ["cmha_pause.end_and_start h1"]) not in master.synced:
+    def read_once_synced(*arguments):
+        if not master.synced:
             raise HostError.of(Finding("modules-outdated", ERROR, "it is unknown"))
-        return end(*arguments)
+        return read(*arguments)
 
-    stopped.answers["cmha_pause.end_and_start"] = end_once_synced
+    stopped.answers["cmha_pause.read_notes"] = read_once_synced
     assert (resume()["error"], stopped.where) == (None, ["cms2"])
 
 
@@ -126,7 +158,7 @@ def test_the_survivor_makes_the_first_start_once_the_holder_is_declared_off(
     assert (WORD in refused["next"], "force" in refused["error"]) == (True, False)
     assert "cmha.resume" in fence("h2", is_off=True, confirm=True)["next"]
     assert resume()["error"] is None
-    assert actions.index("cmha_pause.start_server h1") < actions.index("cmha_pause.end h1")
+    assert actions.index("cmha_pause.start h1") < actions.index("cmha_pause.end h1")
 
 
 def test_a_dead_holder_can_be_fenced_in_a_pause_and_stays_the_holder(stopped, fence, actions):
@@ -137,12 +169,12 @@ def test_a_dead_holder_can_be_fenced_in_a_pause_and_stays_the_holder(stopped, fe
     assert (actions, stopped.mark.endswith("&holder=cms2")) == (["cmha_fencing.fence h1"], True)
 
 
-def test_a_former_holder_that_is_back_is_released_before_the_first_start(upgraded, fence, actions):
+def test_a_former_holder_that_is_back_does_not_get_the_first_start(upgraded, fence, actions):
     kill_holder(upgraded)
     fence("h2", is_off=True, confirm=True)
     upgraded.dead = set()
     assert resume()["error"] is None
-    assert actions.index("cmha_pause.release h2") < actions.index("cmha_pause.start_server h1")
+    assert [each for each in actions if "pause.start" in each] == ["cmha_pause.start h1"]
 
 
 def test_a_holder_that_can_not_be_fenced_stays_the_holder(stopped, fence, actions):
@@ -192,7 +224,13 @@ def test_a_pause_and_a_resume_tell_what_they_have_done(pair, master):
     paused = pause()
     assert [each.split()[0] for each in paused["done"]] == ["paused", "stopped"]
     assert paused["state"]["name"] == "stopped-in-pause"
-    assert [each.split()[0] for each in resume()["done"]] == ["told", "ended", "verified"]
+    assert [each.split()[0] for each in resume()["done"]] == [
+        "started",
+        "waited",
+        "told",
+        "ended",
+        "verified",
+    ]
 
 
 @pytest.mark.parametrize("others", [[], ["mgmt"]])
@@ -218,7 +256,7 @@ def test_a_failed_start_without_an_upgrade_is_not_noted_as_one(stopped):
 
 
 def test_a_server_that_has_never_run_needs_no_restore(upgraded):
-    upgraded.answers["cmha_pause.start_server"] = fails("h2: Assertion failed")
+    upgraded.answers["cmha_pause.start"] = fails("h2: Assertion failed")
     assert "next_steps" not in resume()
 
 

@@ -31,7 +31,7 @@ from _cmha.reports import server_version
 FIRST_START = [
     "cmha h1+h2",
     "cmha_pause.note_change h1",
-    "cmha_pause.start_server h2",
+    "cmha_pause.start h2",
     "cmha_pause.probe h1",
     "cmha_pause.end h1",
     "cmha.verify h1+h2",
@@ -44,7 +44,8 @@ def served_with(version):
 
 
 def test_the_mark_has_the_versions_before_its_holder(stopped):
-    assert stopped.mark.endswith("&cloudera=cms1:7.4.4%2Ccms2:7.4.4&holder=cms2")
+    assert "&cloudera=cms1:7.4.4%2Ccms2:7.4.4&" in stopped.mark
+    assert stopped.mark.endswith("&holder=cms2")
 
 
 def test_a_version_may_have_an_epoch():
@@ -56,12 +57,20 @@ def test_a_version_may_have_an_epoch():
         "holder": "b",
         "versions": versions,
         "has_changed": True,
+        "stop": "",
+        "differed": [],
     }
 
 
-def test_without_a_change_pacemaker_starts_the_server(stopped, actions):
-    assert resume()["error"] is None
-    assert actions == ["cmha_pause.end_and_start h1", "cmha.verify h1+h2"]
+def test_without_a_change_the_server_starts_before_the_pause_ends_too(stopped, actions):
+    assert (resume()["error"], actions) == (None, FIRST_START[2:])
+
+
+def test_a_start_on_a_half_restored_database_keeps_the_pause(stopped, actions):
+    stopped.looks = [STARTING, ENDED]
+    done = resume()
+    assert (codes(done), actions) == (["first-start-failed"], ["cmha_pause.start h2"])
+    assert stopped.maintenance["on"]
 
 
 def test_a_new_version_is_started_on_the_holder_before_the_pause_ends(upgraded, actions):
@@ -74,22 +83,22 @@ def test_a_dry_run_lists_the_same_steps(upgraded, actions):
     assert planned["steps"] == resume()["steps"]
 
 
-def test_new_agents_get_the_state_and_no_first_start(upgraded, actions):
+def test_new_agents_get_the_state_before_they_start(upgraded, actions):
     resume(outline={**PAIR, "role": "agent"})
-    assert actions[:2] == ["cmha h1+h2", "cmha_pause.end_and_start h1"]
+    assert actions[:2] == ["cmha h1+h2", "cmha_pause.start h2"]
 
 
-def test_a_standby_that_catches_up_needs_no_first_start(pair, actions):
+def test_a_standby_that_catches_up_is_no_upgrade(pair, actions):
     pair.versions["h1"] = "7.4.2"
     pause()
     pair.versions["h1"] = OLD
     assert resume()["error"] is None
-    assert ("cmha h1+h2" in actions, "cmha_pause.start_server h2" in actions) == (True, False)
+    assert ("cmha h1+h2" in actions, "cmha_pause.note_change h1" in actions) == (True, False)
 
 
 def test_a_unit_that_a_package_has_enabled_gets_the_state(stopped, actions):
     stopped.more = {"h1": {"at_boot": [PAIR["service"]]}}
-    assert (resume()["error"], actions[:2]) == (None, ["cmha h1+h2", "cmha_pause.end_and_start h1"])
+    assert (resume()["error"], actions[:2]) == (None, ["cmha h1+h2", "cmha_pause.start h2"])
 
 
 def test_nothing_is_done_until_both_hosts_are_upgraded(stopped, actions):
@@ -140,7 +149,7 @@ def test_a_wait_that_ends_leaves_the_start_alone_and_is_taken_up_again(
     assert "next_steps" not in done
     upgraded.looks = [STARTING, STARTING, SERVING]
     assert resume(force=force)["error"] is None
-    assert actions[3:] == [each for each in FIRST_START if "start_server" not in each]
+    assert actions[3:] == [each for each in FIRST_START if "pause.start" not in each]
 
 
 @pytest.mark.parametrize(
@@ -173,7 +182,7 @@ def test_a_ctrl_c_that_salt_swallows_ends_the_wait_too(upgraded):
 
 def test_the_claim_of_the_old_server_is_waited_for(upgraded, actions):
     upgraded.looks = [{**ENDED, "owner": "cms1"}, SERVING]
-    assert (resume()["error"], actions.count("cmha_pause.start_server h2")) == (None, 2)
+    assert (resume()["error"], actions.count("cmha_pause.start h2")) == (None, 2)
 
 
 @pytest.mark.parametrize(
@@ -198,7 +207,7 @@ def test_a_start_that_fails_leaves_the_pair_paused_and_names_the_way_back(upgrad
 
 
 def test_a_start_that_is_refused_is_a_failure(upgraded):
-    upgraded.answers["cmha_pause.start_server"] = fails("h2: Assertion failed")
+    upgraded.answers["cmha_pause.start"] = fails("h2: Assertion failed")
     assert codes(resume()) == ["first-start-failed"]
 
 
@@ -220,7 +229,7 @@ def test_a_rollback_within_one_pause_is_a_change_too(upgraded, actions, has_resu
 def test_a_start_by_a_package_is_waited_for(upgraded, actions, where):
     upgraded.services["h2"], upgraded.is_starting, upgraded.where = "running", True, where
     assert resume()["error"] is None
-    assert actions == [each for each in FIRST_START if "start_server" not in each]
+    assert actions == [each for each in FIRST_START if "pause.start" not in each]
 
 
 def test_a_pause_warns_before_it_stops_a_first_start(upgraded):
@@ -322,7 +331,7 @@ def test_an_old_server_that_still_runs_gets_a_warning(pair, actions):
     pair.versions, pair.more = dict.fromkeys(NAMES, NEW), {"h2": served_with(OLD)}
     done = resume()
     assert (done["error"], "has not been restarted" in done["steps"][1]) == (None, True)
-    assert not [each for each in actions if "stop" in each or "start_server" in each]
+    assert not [each for each in actions if "stop" in each or "pause.start" in each]
 
 
 def test_an_upgrade_is_known_by_the_peer_of_a_silent_holder():
@@ -333,4 +342,5 @@ def test_an_upgrade_is_known_by_the_peer_of_a_silent_holder():
         "at_boot": {},
     }
     notes = {"versions": dict.fromkeys(NAMES.values(), OLD), "has_changed": False}
+    notes.update(stop="", differed=[])
     assert package_change.find(PAIR, report, notes, "cms2", OLD).is_new_version

@@ -93,14 +93,13 @@ def saved_pause(is_paused):
 
 def end_then(change):
     def wrap(stage):
-        answers = stage.pair.answers
-        for function in ("cmha_pause.end", "cmha_pause.end_and_start"):
+        real = stage.pair.answers["cmha_pause.end"]
 
-            def end(*arguments, real=answers[function]):
-                real(*arguments)
-                change(stage.pair)
+        def end(*arguments):
+            real(*arguments)
+            change(stage.pair)
 
-            answers[function] = end
+        stage.pair.answers["cmha_pause.end"] = end
 
     return wrap
 
@@ -193,13 +192,13 @@ case(
     "both hosts are in standby mode", {"unfit": {key: {"standby": True} for key in NAMES.values()}}
 )
 case("the end fails after the pause has ended", end_then(fail_now))
-case("the end fails in the pause", answering("cmha_pause.end_and_start", fails("h1: no")))
+case("the end fails in the pause", answering("cmha_pause.end", fails("h1: no")))
 case(
     "the end fails, and its host is silent then",
-    answering("cmha_pause.end_and_start", fails("h1: no")),
+    answering("cmha_pause.end", fails("h1: no")),
     answering("cmha_maintenance.status", silent),
 )
-case("the end fails, forced", answering("cmha_pause.end_and_start", fails("h1: no")), force=True)
+case("the end fails, forced", answering("cmha_pause.end", fails("h1: no")), force=True)
 case("the service moves at the end", end_then(move_to_cms1), stop=False)
 case(
     "the service would restart", foreseen(("Restart", "cm", "cms2", "due to a change")), stop=False
@@ -276,7 +275,7 @@ case("an upgrade whose state is interrupted", UPGRADED, interrupt_states)
 case("a state fails without an upgrade", ENABLED, answering("cmha", "no space"))
 case("Pacemaker is starting it", NOT_PAUSED, let_pacemaker_start)
 case("Pacemaker is starting it, at a resume of the site", NOT_PAUSED, let_pacemaker_start, **SITE)
-case("Ctrl-C at the end", answering("cmha_pause.end_and_start", interrupt))
+case("Ctrl-C at the end", answering("cmha_pause.end", interrupt))
 case("Ctrl-C at the forecast, forced", answering("crm.plan", interrupt), force=True)
 case("nobody knows who has paused", forget_who_paused)
 case("a host is silent beside one that has no configuration", kill("h2"), NO_CLUSTER)

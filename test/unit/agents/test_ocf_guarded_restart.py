@@ -7,9 +7,7 @@ from clocked_pair import ClockedPair, Habits
 @pytest.fixture(params=["server", "agent"])
 def stopped_by_hand(request, formula, tmp_path):
     host = ClockedPair(formula, tmp_path, Habits(1), Habits(1), request.param).first
-    drop_ins = host.folder / f"etc/systemd/system/cloudera-scm-{request.param}.service.d"
-    drop_ins.mkdir(parents=True)
-    (drop_ins / "cmha-guard.conf").touch()
+    host.install_guard()
     assert (host.call("start"), host.call("monitor")) == (0, 0)
     host.by_hand("inactive")
     return host

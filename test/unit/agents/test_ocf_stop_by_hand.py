@@ -3,7 +3,7 @@
 import pytest
 from clocked_pair import ClockedPair, Habits
 
-from _cmha.cloudera import hold, life
+from _cmha.cloudera import life
 from _cmha.cloudera.host_files import HostFiles
 
 PROBE = {"OCF_RESKEY_CRM_meta_interval": 0}
@@ -11,18 +11,23 @@ BY_A_PERSON = {"OCF_RESKEY_CRM_meta_on_node": "", "OCF_RESKEY_crm_feature_set": 
 AGENT, SUPERVISOR = "cloudera-scm-agent", "cloudera-scm-supervisord"
 
 
+def guarded(*arguments):
+    pair = ClockedPair(*arguments)
+    for host in pair.hosts:
+        host.install_guard()
+    return pair
+
+
 @pytest.fixture(params=["server", "agent"])
 def pair(request, formula, tmp_path):
-    pair = ClockedPair(formula, tmp_path, Habits(60), Habits(60), request.param)
-    for host in pair.hosts:
-        host.install_watch()
+    pair = guarded(formula, tmp_path, Habits(60), Habits(60), request.param)
     pair.live(120)
     return pair
 
 
 @pytest.fixture
 def agents(formula, tmp_path):
-    pair = ClockedPair(formula, tmp_path, Habits(60), Habits(60), "agent")
+    pair = guarded(formula, tmp_path, Habits(60), Habits(60), "agent")
     pair.live(120)
     return pair
 
@@ -34,10 +39,8 @@ def states(pair):
 def test_the_service_stays_stopped_until_it_is_started_there_and_has_not_died(pair):
     files = HostFiles(str(pair.first.folder))
     pair.first.systemctl("stop")
-    since = hold.find_beginning(files)
     pair.live(1000)
-    assert (states(pair), hold.find_beginning(files)) == (["inactive"] * 2, since)
-    assert since is not None
+    assert (states(pair), pair.first.is_held) == (["inactive"] * 2, True)
     pair.first.systemctl("start")
     pair.live(300)
     assert (pair.first.unit.serves, pair.failures, pair.first.is_held) == (True, [], False)
@@ -46,9 +49,9 @@ def test_the_service_stays_stopped_until_it_is_started_there_and_has_not_died(pa
 
 def test_the_terminals_get_two_lines(pair):
     pair.first.systemctl("stop")
-    holds, crash = pair.first.terminals
-    assert f"systemctl start cloudera-scm-{pair.role}" in holds
-    assert "cmha.pause" in crash
+    holds, advice = pair.first.terminals
+    assert "also after a reboot or a crash" in holds
+    assert advice.endswith(f"on a: systemctl start cloudera-scm-{pair.role}")
 
 
 def test_with_restart_the_terminals_are_told_how_to_pause(pair):
@@ -60,14 +63,14 @@ def test_with_restart_the_terminals_are_told_how_to_pause(pair):
 
 
 def test_a_stop_holds_while_pacemaker_waits_for_the_start(formula, tmp_path):
-    pair = ClockedPair(formula, tmp_path, Habits(190), Habits(190))
+    pair = guarded(formula, tmp_path, Habits(190), Habits(190))
     pair.lookers.append(lambda: pair.now == 50 and pair.first.systemctl("stop"))
     pair.live(1000)
     assert (states(pair), pair.failures) == (["inactive"] * 2, [])
 
 
 def test_a_stop_holds_that_comes_while_a_monitor_waits_for_a_hung_server(formula, tmp_path):
-    pair = ClockedPair(formula, tmp_path, Habits(60, hangs_after=200), Habits(60))
+    pair = guarded(formula, tmp_path, Habits(60, hangs_after=200), Habits(60))
     pair.lookers.append(lambda: pair.now == 260 and pair.first.systemctl("stop"))
     pair.live(1000)
     assert (states(pair), pair.failures) == (["inactive"] * 2, [])
@@ -116,28 +119,73 @@ def test_a_mount_with_a_dash_is_known_however_systemd_escapes_it(pair, shown):
     assert not host.is_held
 
 
-def test_no_restart_holds_nor_a_stop_in_a_pause(pair):
-    pair.first.systemctl("restart")
-    pair.is_paused = True
-    pair.first.systemctl("stop")
+def test_no_restart_holds(pair):
+    assert pair.first.systemctl("restart")
     assert (pair.first.is_held, pair.first.terminals) == (False, [])
 
 
-def test_each_stop_after_failed_starts_is_told_that_it_does_not_hold(pair):
-    assert pair.first.call("stop") == 0
-    pair.active = None
-    for _ in range(2):
-        pair.first.systemctl("stop")
-    warning, advice, *again = pair.first.terminals
-    assert ("doesn't hold" in warning, "stop=True" in advice) == (True, True)
-    assert (again, pair.first.is_held) == ([warning, advice], False)
+def test_a_stop_outlasts_the_crash_of_its_host(pair):
+    pair.first.systemctl("stop")
+    pair.crash(pair.first)
+    pair.live(1000)
+    assert (states(pair), pair.active, pair.failures) == (["inactive"] * 2, pair.second, [])
+    assert pair.second.systemctl("start")
+    pair.live(300)
+    assert (pair.second.unit.serves, pair.second.is_held, pair.failures) == (True, False, [])
+
+
+@pytest.mark.parametrize("seconds", [20, 200], ids=["during a start", "after failed starts"])
+@pytest.mark.parametrize("name", ["a", "b"])
+def test_a_stop_holds_on_either_host_while_starts_keep_failing(formula, tmp_path, name, seconds):
+    habits = Habits(60, has_database=False, restart="no")
+    pair = guarded(formula, tmp_path, habits, habits)
+    stopped = pair.host(name)
+
+    def stop_and_restore():
+        if pair.now == seconds:
+            stopped.systemctl("stop")
+        habits.has_database = pair.now > seconds + 30
+
+    pair.lookers.append(stop_and_restore)
+    pair.live(2000)
+    assert ("active" in states(pair), stopped.is_held) == (False, True)
+    stopped.systemctl("start")
+    pair.live(300)
+    assert (pair.is_served, stopped.is_held) == (True, False)
+
+
+def test_a_stop_on_the_standby_of_a_first_start_has_no_effect(formula, tmp_path):
+    pair = guarded(formula, tmp_path, Habits(190), Habits(190))
+    pair.lookers.append(lambda: pair.now == 50 and pair.second.systemctl("stop"))
+    pair.live(300)
+    assert (pair.first.unit.serves, pair.second.is_held) == (True, False)
+
+
+def test_a_newer_standby_is_refused_and_pacemaker_is_told_why(pair):
+    pair.second.version = "7.13.1"
+    pair.crash(pair.first)
+    pair.live(300)
+    assert pair.second.unit.runs == []
+    assert "refused: Cloudera Manager is 7.13.1 on b" in pair.failures[0].said
+
+
+def test_the_first_start_of_a_newer_version_is_not_ended_before_it_has_served(formula, tmp_path):
+    pair = guarded(formula, tmp_path, Habits(60), Habits(60))
+    pair.live(120)
+    pair.first.systemctl("stop")
+    pair.first.version, pair.first.habits.start = "7.13.1", 45 * 60
+    assert pair.first.systemctl("start")
+    pair.live(50 * 60)
+    assert (pair.first.unit.serves, pair.failures) == (True, [])
+    assert "upgrading" not in pair.record["cmha-served"]
 
 
 def test_a_stop_on_the_standby_says_what_the_service_does_on_the_other_host(pair):
     def say():
         pair.second.terminals = []
+        before = dict(pair.record)
         pair.second.systemctl("stop")
-        assert not pair.second.is_held
+        assert pair.record == before
         return pair.second.terminals[0]
 
     assert "runs on a, and keeps running" in say()
@@ -149,10 +197,10 @@ def test_a_stop_on_the_standby_says_what_the_service_does_on_the_other_host(pair
     assert "paused" in say()
 
 
-def test_a_stop_on_the_standby_of_a_lost_host_does_not_say_that_the_service_runs(pair):
+def test_a_stop_on_the_standby_of_a_lost_host_holds(pair):
     pair.online.remove(pair.first)
     pair.second.systemctl("stop")
-    assert "doesn't hold" in pair.second.terminals[0]
+    assert pair.second.is_held
 
 
 def test_pacemakers_probe_has_the_standby_watch_for_stops(pair):
@@ -161,9 +209,12 @@ def test_pacemakers_probe_has_the_standby_watch_for_stops(pair):
 
 
 def test_a_stop_on_a_host_that_is_out_of_its_cluster_says_so(pair):
-    pair.second.properties = {"pacemaker.service": {"ActiveState": "inactive"}}
+    pair.online.remove(pair.second)
+    saved = pair.second.folder / "var/lib/pacemaker/cib/cib.xml"
+    saved.parent.mkdir(parents=True)
+    saved.write_text('<cib>\n<primitive id="service" class="ocf" provider="cm"/>\n</cib>\n')
     pair.second.systemctl("stop")
-    assert "isn't in its cluster" in pair.second.terminals[0]
+    assert "isn't a member of its cluster" in pair.second.terminals[0]
 
 
 def test_the_watch_goes_on_while_a_restart_waits_for_the_start_guard(pair):
@@ -194,25 +245,10 @@ def test_a_supervisor_takes_a_bound_agent_along_and_only_its_stop_holds(agents, 
     assert (host.is_held, bool(host.terminals)) == (has_stop_job, has_stop_job)
 
 
-@pytest.mark.parametrize("is_heard", [True, False], ids=["heard", "unheard"])
-@pytest.mark.parametrize("units", [[AGENT, "supervisord"], ["supervisord"]], ids=" and ".join)
-def test_a_start_ends_the_hold_of_a_supervisor_that_has_another_name_now(agents, units, is_heard):
-    host = agents.first
-    notes = host.folder / "var/run/cmha-hold"
-    notes.mkdir()
-    for unit in units:
-        (notes / unit).write_text("1 5100 70\n")
-    host.properties = {"supervisord": {"ActiveState": "inactive"}}
-    if is_heard:
-        host.tell("note-start", AGENT)
-    else:
-        assert host.call("monitor") == 0
-    assert not host.is_held
-
-
 def test_the_start_of_the_supervisor_alone_leaves_the_agent_held(agents):
     agents.first.systemctl("stop")
-    agents.first.tell("note-start", SUPERVISOR)
+    agents.first.jobs = [f"6 {SUPERVISOR}.service start waiting"]
+    assert agents.first.tell("ask") == 0
     assert (agents.first.call("monitor"), agents.first.is_held) == (0, True)
 
 
@@ -225,42 +261,24 @@ def test_pacemakers_probe_keeps_the_hold_and_status_is_told_the_truth(pair, name
     assert pair.first.is_held
 
 
-@pytest.mark.parametrize("meanwhile", ["a pause", "a failover", "a new Pacemaker"])
-def test_a_probe_ends_a_hold_that_is_outdated(pair, meanwhile):
-    pair.first.properties = {"pacemaker.service": {"MainPID": 70}}
+@pytest.mark.parametrize("meanwhile", ["a pause", "a failover"])
+def test_a_probe_tells_the_truth_where_pacemaker_does_not_keep_the_service_here(pair, meanwhile):
     pair.first.systemctl("stop")
-    if meanwhile == "a pause":
-        pair.is_paused = True
-    elif meanwhile == "a failover":
-        pair.active = pair.second
-    else:
-        pair.first.properties = {"pacemaker.service": {"MainPID": 71}}
-    assert (pair.first.call("monitor", **PROBE), pair.first.is_held) == (7, False)
+    pair.is_paused, pair.active = (
+        (True, pair.first) if meanwhile == "a pause" else (False, pair.second)
+    )
+    assert (pair.first.call("monitor", **PROBE), pair.first.is_held) == (7, True)
 
 
 @pytest.mark.parametrize("names_nodes", [True, False])
-def test_only_pacemakers_own_stop_ends_a_hold(pair, names_nodes):
+def test_a_move_by_pacemaker_does_not_end_a_hold(pair, names_nodes):
     pair.names_nodes = names_nodes
     pair.first.systemctl("stop")
-    assert pair.first.call("stop", **BY_A_PERSON) == 0
-    assert pair.first.is_held
-    assert (pair.first.call("stop"), pair.first.is_held) == (0, False)
+    pair.fail_over()
+    assert (states(pair), pair.first.is_held, pair.failures) == (["inactive"] * 2, True, [])
 
 
 def test_a_start_that_nobody_has_told_of_ends_the_hold_at_the_next_monitor(pair):
     pair.first.systemctl("stop")
     pair.first.unit.start()
     assert (pair.first.call("monitor"), pair.first.is_held) == (0, False)
-
-
-@pytest.mark.parametrize(("began", "is_held"), [(0, True), (4000, True), (6000, False)])
-def test_a_target_that_starts_the_watch_has_not_started_the_service(agents, began, is_held):
-    """systemctl isolate multi-user.target starts each unit that this target wants."""
-    host = agents.first
-    host.systemctl("stop")
-    host.properties = {
-        f"cmha-hold@{AGENT}.service": {"InactiveEnterTimestampMonotonic": 5000},
-        AGENT: {"InactiveExitTimestampMonotonic": began},
-    }
-    host.tell("note-start", AGENT)
-    assert host.is_held == is_held

@@ -102,6 +102,8 @@ def test_the_server_comes_back_after_healing_has_moved_it_to_a_host_where_it_nev
 
 def stop_and_start_by_hand(pair, seconds):
     """On the standby, while Pacemaker's start still waits for the first page."""
+    for host in pair.hosts:
+        host.install_guard()
     stop_at = pair.now + 300
     pair.lookers.append(lambda: pair.now == stop_at and pair.second.systemctl("stop"))
     pair.live(300 + seconds)

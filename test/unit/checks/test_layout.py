@@ -267,26 +267,41 @@ def test_discovery_enters_no_automount_and_no_network_mount(world, monkeypatch, 
 LOCAL = [on("ab", make_local, MONITOR), on("a", "write", f"{MONITOR}/ts/1.sst", "x")]
 
 
-@pytest.mark.parametrize("holders", ["a", "b", "ab"])
+def only_loss(report):
+    (found,) = report["fitness"]["b"]["findings"]
+    assert (found["code"], report["health"], warnings(report)) == ("data-not-shared", "poor", [])
+    return found
+
+
+@pytest.mark.parametrize("holders", ["a", "ab"])
 @pytest.mark.parametrize(
     ("role", "path", "loss"), [("server", SERVER_STATE, "Auto-TLS"), ("agent", MONITOR, "history")]
 )
 def test_data_that_is_local_on_both_hosts_is_named_with_its_loss(world, role, path, loss, holders):
     changes = [on("ab", make_local, path), on(holders, "write", f"{path}/x/y", "data")]
-    found = only_warning(world.status(role, changes), "data-not-shared")
+    found = only_loss(world.status(role, changes))
     assert (found["subject"], loss in found["text"]) == (path, True)
+
+
+def test_local_data_of_the_standby_alone_are_no_loss(world):
+    assert_silent(world.status("agent", [LOCAL[0], on("b", "write", f"{MONITOR}/old", "x")]))
+
+
+def test_pillar_may_accept_the_loss(world):
+    assert_silent(world.status("agent", LOCAL, skipped=["local data"]))
 
 
 def test_pillar_alone_doesnt_share_a_store(world):
     changes = [MOVED, pillar(STORE), on("a", "write", f"{STORE}/x", "data")]
-    found = only_warning(world.status("agent", changes), "data-not-shared")
+    found = only_loss(world.status("agent", changes))
     assert (found["subject"], "HOSTMONITOR" in found["text"]) == (STORE, True)
 
 
 def test_a_disk_of_each_hosts_own_is_local(world):
     disks = [on("ab", mount, STORE, "xfs"), on("ab", "edit", "/etc/fstab", "nas:/x", "/dev/sdb")]
     report = world.status("agent", [*disks, pillar(STORE), on("a", "write", f"{STORE}/x", "x")])
-    assert [each["code"] for each in warnings(report)] == ["data-not-shared"]
+    found = [(each["code"], each["subject"]) for each in report["fitness"]["b"]["findings"]]
+    assert found == [("disk-in-fstab", f"disk {STORE}"), ("data-not-shared", STORE)]
 
 
 def test_nobody_is_advised_to_hide_local_data_below_a_mount(world):
@@ -314,7 +329,7 @@ def test_a_directory_that_loses_nothing_gets_no_line(world, case):
 def test_below_an_unknown_kind_of_mount_the_files_show_whether_it_is_shared(world):
     changes = [pillar(STORE), on("ab", mount, "/data", "x"), on("ab", "write", f"{STORE}/x", "x")]
     assert_silent(world.status("server", [*changes, on("ab", make_local, SERVER_STATE)]))
-    only_warning(world.status_after("server", [on("b", "show", "77")]), "data-not-shared")
+    only_loss(world.status_after("server", [on("b", "show", "77")]))
 
 
 def test_a_missing_mount_is_told_once(world):
@@ -446,7 +461,6 @@ def test_only_preflight_names_a_host_that_lacks_parcels(world, changes, lacking)
     ("item", "role", "name", "changes"),
     [
         ("stores", "agent", "cms", [MOVED]),
-        ("local data", "agent", "cms", LOCAL),
         ("server name", "agent", "cms1", []),
         ("server name", "agent", "cms", [runs(conf=settings(MONITOR, "http://cms1"))]),
         ("stray roles", "server", "cms", [MOVED]),

@@ -52,7 +52,7 @@ PLANS = {
     "the node is joining": (pair(ACTIVE, {"state": "pending"} | AT_BOOT), ""),
     "a pause": (pair(ACTIVE, STANDBY | AT_BOOT, maintenance="somebody", paused=PAUSE), ""),
     "a pause on disk": (down(PAUSED | AT_BOOT, STOPPED | AT_BOOT), "start a"),
-    "a pause that the master knows": (down(STOPPED | AT_BOOT, STOPPED | AT_BOOT, known={"pause": PAUSE}), "start a"),
+    "a pause that only the master knows": (down(STOPPED | AT_BOOT, STOPPED | AT_BOOT, known={"pause": PAUSE}), ""),
     "a pause that has ended": (pair(ACTIVE, STANDBY | AT_BOOT, known={"pause": PAUSE}), "| mount b"),
     "two servers": (pair(ACTIVE, STANDBY | AT_BOOT, errors=["split-brain"]), ""),
     "no role runs yet": (pair(ACTIVE, STANDBY, service=NO_ROLES), "wait a"),

@@ -35,29 +35,31 @@ def link_to(target):
     return change
 
 
-def warned_hosts(world, *changes):
+def warned_hosts(world, *changes, severity="warning"):
     world.status("server", changes)
     facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
     found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
-    return [
-        each.host for each in found if (each.code, each.severity) == ("disk-in-fstab", "warning")
-    ]
+    of_disks = [each for each in found if each.code == "disk-in-fstab"]
+    assert all(each.severity == severity for each in of_disks)
+    return [each.host for each in of_disks]
 
 
 @pytest.mark.parametrize(
     "line",
     [LUN, LUN.replace("ext4", "auto"), LUN.replace("defaults", "noauto,x-systemd.automount")],
 )
-def test_preflight_warns_of_a_disk_that_both_hosts_mount_by_themselves(world, line):
-    assert warned_hosts(world, with_fstab(line)) == ["a", "b"]
+def test_preflight_refuses_a_disk_that_both_hosts_mount_by_themselves(world, line):
+    assert warned_hosts(world, with_fstab(line), severity="error") == ["a"]
 
 
-def test_preflight_warns_of_a_disk_behind_a_bind_mount(world):
-    assert warned_hosts(world, with_fstab(BOUND))
+def test_preflight_refuses_a_disk_behind_a_bind_mount(world):
+    assert warned_hosts(world, with_fstab(BOUND), severity="error")
 
 
-def test_preflight_warns_of_a_disk_behind_a_link(world):
-    assert warned_hosts(world, with_fstab("UUID=1 /lun xfs rw\n"), link_to("/lun/cm"))
+def test_preflight_refuses_a_disk_behind_a_link(world):
+    assert warned_hosts(
+        world, with_fstab("UUID=1 /lun xfs rw\n"), link_to("/lun/cm"), severity="error"
+    )
 
 
 def test_preflight_warns_of_an_old_line_for_a_disk_that_pacemaker_mounts(world):
@@ -102,9 +104,11 @@ def test_status_never_advises_to_mount_the_active_hosts_disk(world, fstabs, moun
             other.volume(SERVER_STATE, f_flag=os.ST_RDONLY)
 
     report = world.status("server", [with_fstab(*fstabs), *([mount] if mounted else [])])
-    (found,) = report["findings"]
-    assert (report["health"], found["code"]) == ("poor", code)
-    assert "Filesystem resource" in found["advice"]
+    found = report["fitness"]["b"]["findings"]
+    assert (report["health"], code in [each["code"] for each in found]) == ("poor", True)
+    assert all(
+        "Filesystem resource" in each["advice"] for each in found if each["severity"] == "error"
+    )
 
 
 @pytest.mark.parametrize(("role", "path"), [("server", SERVER_STATE), ("agent", AGENT_STATE)])

@@ -286,6 +286,7 @@ def test_each_code_of_the_table_has_a_case():
     tried = {case[2] for case in (*CERTAIN.values(), *POSSIBLE.values())}
     elsewhere = {"dependency-cannot-start", "database-refuses", "server-refuses", "port-filtered"}
     elsewhere |= {"disk-in-fstab", "java-refuses", "java-option-malformed", "database-not-ready"}
+    elsewhere |= {"data-not-shared", "store-not-watched"}
     assert {item.code for item in fitness.ITEMS} - tried == elsewhere
 
 
@@ -426,5 +427,8 @@ def test_a_port_that_is_silent_on_the_standby_alone(world, silent, is_told):
 def test_needs_has_the_declared_fields_and_no_others(world, role):
     world.status(role, [])
     needs, of_master = world.needs["a"], {"filtered", "sought_java", "replaced", "while_stopped"}
-    assert shapes.NEEDS.keys() - needs.keys() == of_master, "fill it in cloudera/needs.py"
+    of_guard = {"differences"}
+    assert shapes.NEEDS.keys() - needs.keys() == of_master | of_guard, (
+        "fill it in cloudera/needs.py"
+    )
     assert shapes.undeclared(needs, shapes.NEEDS) == set(), "declare it in util/host_facts.py"

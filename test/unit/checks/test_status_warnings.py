@@ -31,7 +31,6 @@ MOVES = {"failover", "leave", "fence", "clean", "pause", "patch"}
 STOPS = {*MOVES, "restart"}
 NOW = time.time()
 
-STATE = "/var/lib/cloudera-scm-server"
 MONITOR = "/var/lib/cloudera-host-monitor"
 TIE = {"name": "cms1", "host": "h1", "is_its_own": False, "instead": "cm.example.com"}
 LIFE = {
@@ -78,7 +77,6 @@ def api(**changes):
 
 
 OPTION = {"name": "-Xx", "place": "word 1", "mark": "1", "has_form": True, "is_accepted": False}
-LOCAL = {STATE: {**NEEDS["directories"][STATE], "source": None}}
 JUST_STARTED = {
     "since": {"cms1": NOW},
     "roles": {"running": ["HOSTMONITOR"], "last_seen": {"HOSTMONITOR": NOW}, "time": NOW},
@@ -114,7 +112,6 @@ WARNINGS = {
     "start-timeout-short": ("server", {"life": {**LIFE, "start_seconds": 6}}, {}, STOPS),
     "database-name-moved": ("server", needs(moved_name=MOVED), {}, STOPS),
     "java-option-unproven": ("server", with_options(), with_options(OPTION), MOVES),
-    "data-not-shared": ("server", *[laid_out(LOCAL, local_data={STATE: "/"})] * 2, MOVES),
     "agent-tied-to-host": ("server", laid_out(agent_tie=TIE), {}, MOVES),
     "role-on-server-host": ("server", laid_out(roles=role()), {}, MOVES),
     "role-tied-to-host": ("agent", laid_out(roles=role(TIE)), {}, STOPS),
@@ -264,7 +261,7 @@ def test_a_healthy_pair_has_no_warning_and_only_its_forecast(site):
 
 
 def test_a_host_that_leaves_without_a_stop_gets_no_warning(site):
-    seen = site(*WARNINGS["data-not-shared"][:3])
+    seen = site(*WARNINGS["role-on-server-host"][:3])
     assert "warning" not in str(leave.leave({}, "east", seen.outline, "h2"))
 
 

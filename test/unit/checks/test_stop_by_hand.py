@@ -37,16 +37,19 @@ def test_a_management_service_whose_agent_is_stopped_does_not_count_as_serving()
     assert not pair_state.is_serving({**report, "findings": [report["findings"][0].to_json()]})
 
 
-@pytest.mark.parametrize(
-    "changes", [{"on": "cms2"}, {"maintenance": {"on": True, "ours": False, "before": None}}]
-)
-def test_a_failover_and_a_pause_take_over_from_the_stop(changes):
-    assert CODE not in [each.code for each in judge(**changes)["findings"]]
+def test_the_stop_outlasts_a_failover():
+    stop = judge(on="cms2")["service"]["stopped_by_hand"]
+    assert (stop["node"], stop["stopped_on"]) == ("cms2", "cms1")
+
+
+def test_a_pause_takes_over_from_the_stop():
+    paused = judge(maintenance={"on": True, "ours": False, "before": None})
+    assert CODE not in [each.code for each in paused["findings"]]
 
 
 @pytest.mark.parametrize(
     ("fact", "is_refused"),
-    [({}, True), ({"started": ["cms2"]}, False), ({"paused": {"by": "ann"}}, False)],
+    [({}, True), ({"started": ["cms2"]}, True), ({"paused": {"by": "ann"}}, False)],
 )
 def test_preflight_refuses_while_the_stop_holds(fact, is_refused):
     facts = {"cms1.example.com": {"stopped_by_hand": NOW, "started": ["cms1"], **fact}}

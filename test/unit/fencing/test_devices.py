@@ -393,12 +393,14 @@ def test_the_recipe_of_the_active_node_that_survives_is_a_good_pillar(cms):
     assert cms(pillar)["pacemaker"]["properties"].items() >= said["properties"].items()
 
 
-def test_the_recipe_of_the_stop_timeout_adds_only_that_to_the_devices(cms):
+def test_a_stop_timeout_in_pillar_adds_only_that_to_the_devices(cms):
     pillar = {**recipes.readme()["cmha"], "fencing": recipes.first()}
     before = cms(pillar)["pacemaker"]["primitives"]
-    pillar["pairs"]["cms"].update(recipes.in_pacemakers_words("'stop'"))
+    devices = ("fence-cms1.example.com", "fence-cms2.example.com")
+    primitives = {each: {"operations": {"stop": {"timeout": "300s"}}} for each in devices}
+    pillar["pairs"]["cms"]["pacemaker"] = {"primitives": primitives}
     after = cms(pillar)["pacemaker"]["primitives"]
-    for device in ("fence-cms1.example.com", "fence-cms2.example.com"):
+    for device in devices:
         (stop,) = after[device]["operations"].pop("stop")
         assert stop["timeout"] == "300s"
     assert after == before

@@ -23,14 +23,14 @@ def cib(timeout=None):
 CASES = {
     "a new device": (None, configuration.empty(), "300s"),
     "a device that has got the timeout": (None, cib("300s"), "300s"),
-    "a device of an earlier release": (None, cib(), None),
+    "a device of an earlier release": (None, cib(), "300s"),
     "a timeout that was set by hand": (None, cib("90s"), None),
     "pillar's own timeout": ("900s", configuration.empty(), "900s"),
 }
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_a_new_device_gets_the_timeout_and_no_other_changes(case):
+def test_a_device_gets_the_timeout_unless_it_has_its_own(case):
     said, xml, expected = CASES[case]
     assert stop_timeout.declare(declared(said), ["fence-a"], xml) == declared(expected)
 
@@ -53,5 +53,5 @@ def test_what_has_no_bmc_needs_no_timeout(agent):
     assert stop_timeout.list_lacking(xml) == []
 
 
-def test_a_device_that_pillar_declares_in_full_or_takes_away_is_left():
-    assert stop_timeout.declare(declared(), ["fence-b"], configuration.empty()) == declared()
+def test_a_device_that_pillar_declares_in_full_gets_it_too_and_none_is_added():
+    assert stop_timeout.declare(declared(), ["fence-b"], configuration.empty()) == declared("300s")

@@ -127,7 +127,6 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
     there.says["crm.running"] = False
     found = host.fitness()
     assert found == {
-        "could_heal": False,
         "stopped_by_hand": None,
         "cannot_hold": False,
         "rules_not_loaded": [],
@@ -271,11 +270,15 @@ def test_whose_corosync_conf(host, there, text, whose):
     assert host.fitness()["conf"] == whose
 
 
+# Only 202701-3 sends the first, and the second comes with a stop by hand
+SENT_AT_TIMES = {"database_in_full", "stopped_on"}
+
+
 @pytest.mark.parametrize("function", ["fitness", "health", "pending"])
 def test_an_answer_has_the_declared_fields_and_no_others(host, there, function):
     there.says.update({"crm.query": CIB, "cmha_corosync.running": True})
     said, declared = getattr(host, function)(), shapes.SHAPES[f"cmha_host.{function}"]
-    unsent = declared.keys() - said.keys() - {"database_in_full"}  # only 202701-3 sends that
+    unsent = declared.keys() - said.keys() - SENT_AT_TIMES
     assert unsent == set(), f"fill it in cmha_host.{function}"
     # these are passed on whole from functions that serve others too
     whole = ("cluster:", "maintenance:") if function == "health" else ()

@@ -46,12 +46,6 @@ def test_without_a_resource_agent_the_service_manager_does_it(host):
     ]
 
 
-def test_the_start_guard_is_told_of_a_stop(host):
-    host.__salt__["service_holder.release"] = lambda: host.ran.append("release")
-    host.stop("cm", "cloudera-scm-server", "server")
-    assert host.ran[1] == "release"
-
-
 @pytest.mark.parametrize("afterwards", [True, None])
 def test_the_outcome_counts(host, afterwards):
     host.afterwards = afterwards
@@ -64,11 +58,15 @@ def test_the_outcome_counts(host, afterwards):
 @pytest.mark.parametrize("pending", ["Starting", None])
 def test_a_pause_waits_minutes_only_for_an_operation_under_way(host, monkeypatch, pending):
     def wait(seconds):
-        if seconds < 300:
-            raise CommandExecutionError("still busy")
+        raise CommandExecutionError("still busy")
 
+    def sleep(_):
+        seen["resources"]["cm"]["pending"] = None
+
+    monkeypatch.setattr("time.sleep", sleep)
     monkeypatch.setattr(host, "crm_change", SimpleNamespace(apply=lambda *_: None))
     seen = {"maintenance": True, "resources": {"cm": {"pending": pending}}}
     host.__salt__.update({"crm_resource.wait": wait, "crm.status": lambda: seen})
+    host.__salt__["service_holder.note"] = lambda: None
     with contextlib.nullcontext() if pending else pytest.raises(CommandExecutionError):
         assert host.begin("mark") is True

@@ -27,6 +27,7 @@ def host(load_file, monkeypatch):
         return {"retcode": 0, "stdout": ElementTree.tostring(root, encoding="unicode")}
 
     salt = {"cmha_bounded.run": cibadmin, "crm.node": lambda: "cms2", "crm.settled": lambda: True}
+    salt["start_guard.prepare_start"] = lambda: None
     salt["crm.version"] = lambda: "2.1.5"
     module = load_file("host/actions/cmha_restart.py", salt=salt, grains={"id": "h2"})
     module.root, module.written = root, written

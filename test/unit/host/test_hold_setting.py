@@ -17,24 +17,25 @@ HOLDING = configuration.difference(NEW, {**SERVICE, "tags": TAGS})["xml"]
 SETTINGS = {
     "a new pair": (None, NEW, "systemd", "ocf:cm:server", "declared", False),
     "a pair that holds": (None, HOLDING, "systemd", "ocf:cm:server", "declared", False),
-    "an existing pair": (None, EXISTING, "systemd", "ocf:cm:server", "left", False),
+    "an existing pair": (None, EXISTING, "systemd", "ocf:cm:server", "declared", False),
     "hold": ("hold", EXISTING, "systemd", "ocf:cm:server", "declared", False),
     "restart": ("restart", HOLDING, "systemd", "ocf:cm:server", "removed", False),
     "a new pair without systemd": (None, NEW, "sysvinit", "ocf:cm:server", "left", False),
-    "a new pair with another agent": (None, NEW, "systemd", "systemd:cm", "left", False),
+    "the service's own unit": (None, NEW, "systemd", "systemd:cm", "declared", False),
+    "a site's own agent": (None, NEW, "systemd", "ocf:site:cm", "left", False),
     "hold without systemd": ("hold", NEW, "sysvinit", "ocf:cm:server", "left", True),
-    "hold with another agent": ("hold", NEW, "systemd", "lsb:cm", "left", True),
+    "hold with a site's own agent": ("hold", NEW, "systemd", "ocf:site:cm", "left", True),
 }
 
 
 @pytest.mark.parametrize("case", SETTINGS)
-def test_a_stop_holds_on_a_new_pair_and_on_an_existing_one_by_pillar(case, monkeypatch):
+def test_a_stop_holds_wherever_it_can_unless_pillar_says_no(case, monkeypatch):
     said, xml, init, agent, tag, warns = SETTINGS[case]
     monkeypatch.setattr(start_guard, "__grains__", {"init": init})
     primitives = {"cm": {"agent": agent}}
     pacemaker = {"primitives": primitives, "tags": {}, "absent": {}}
     pair = {"resource": "cm", "role": "server", "stop_by_hand": said, "pacemaker": pacemaker}
-    pair = hold_map.with_setting(pair, xml)
+    pair = hold_map.with_setting({**pair, "service": "cm"}, xml)
     assert pair["pacemaker"] == {
         "primitives": primitives,
         "tags": TAGS if tag == "declared" else {},

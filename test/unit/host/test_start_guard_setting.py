@@ -22,7 +22,7 @@ OLD_SYSTEMD = {"init": "systemd", "systemd": {"version": "208"}}
 SETTINGS = {
     "a new pair": (None, NEW, SYSTEMD, "declared", []),
     "a guarded pair": (None, GUARDED, SYSTEMD, "declared", []),
-    "an existing pair": (None, EXISTING, SYSTEMD, "left", ["start-guard-off"]),
+    "an existing pair": (None, EXISTING, SYSTEMD, "declared", []),
     "switched on": (True, EXISTING, SYSTEMD, "declared", []),
     "switched off": (False, GUARDED, SYSTEMD, "removed", []),
     "a new pair without systemd": (None, NEW, {"init": "sysvinit"}, "left", []),
@@ -31,7 +31,7 @@ SETTINGS = {
 
 
 @pytest.mark.parametrize("case", SETTINGS)
-def test_a_new_pair_is_guarded_and_an_existing_one_by_pillar(case, monkeypatch):
+def test_a_pair_is_guarded_wherever_it_can_be_unless_pillar_says_no(case, monkeypatch):
     said, xml, grains, tag, codes = SETTINGS[case]
     monkeypatch.setattr(start_guard, "__grains__", grains)
     pair = {"resource": "cm", "start_guard": said, "pacemaker": {"tags": {}, "absent": {}}}

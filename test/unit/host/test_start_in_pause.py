@@ -1,5 +1,6 @@
 """How a host starts the server in a pause."""
 
+import contextlib
 from types import SimpleNamespace
 
 import pytest
@@ -21,19 +22,28 @@ def host(load_file):
         state.ran.append("start")
         return state.starts
 
+    def run(command, seconds=None):
+        state.ran.append(" ".join(command[1:-1]))
+        return {"retcode": 0}
+
+    nodes = {"cms1": {"unclean": False}, "cms2": {"unclean": False}}
     salt = {
+        "crm.node": lambda: "cms1",
+        "service_holder.take_over": lambda: None,
+        "start_guard.resuming": lambda stop: contextlib.nullcontext(),
+        "cmha_pause.probe": lambda resource: None,
         "crm.query": lambda: CIB,
-        "crm.status": lambda: {"resources": {"fs": {"nodes": state.mounted}}},
+        "crm.status": lambda: {"nodes": nodes, "resources": {"fs": {"nodes": state.mounted}}},
         "cmha_pause.find_agent": lambda *_: ("ocf:cm:server", {}),
         "cmha_resource_agent.runs": lambda agent, params: {"running": state.is_running},
         "cmha_services.hides_death": lambda service: state.hides_death,
-        "cmha_bounded.run": lambda command: state.ran.append(command[1]),
+        "cmha_bounded.run": run,
         "service.start": start,
         "service.stop": lambda service: state.ran.append("stop"),
     }
     grains = {"id": "h1", "init": "systemd"}
     module = load_file("host/actions/first_start.py", salt=salt, grains=grains)
-    state.start = lambda: module.start("cm", "cm-service")
+    state.start = lambda: module.start("cm", "cm-service", "server", "7")
     return state
 
 
@@ -54,9 +64,15 @@ def test_a_server_that_may_be_running_is_neither_stopped_nor_started(host):
     assert (host.start(), host.ran) == (False, [])
 
 
-def test_no_server_starts_without_the_mount_that_pacemaker_makes_for_it(host):
+def test_the_mount_that_pacemaker_would_make_comes_before_the_server(host):
     host.mounted = []
-    with pytest.raises(CommandExecutionError, match="--force-start --resource fs"):
+    host.start()
+    assert host.ran == ["--force-start --resource", "reset-failed", "start"]
+
+
+def test_nothing_starts_while_the_peer_has_that_mount(host):
+    host.mounted = ["cms2"]
+    with pytest.raises(CommandExecutionError, match="fs, which may be running on the other host"):
         host.start()
     assert host.ran == []
 

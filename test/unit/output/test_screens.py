@@ -421,6 +421,6 @@ def test_the_server_waits_for_only_one_look_at_its_hosts(load_file, monkeypatch,
         site.played.master.asked.clear()
         site.type("resume", site="east", confirm=True)
         asked = [(function, *rest[:1]) for function, *rest in site.played.master.asked]
-    before_start = asked[: [each[0] for each in asked].index("cmha_pause.end_and_start")]
+    before_start = asked[: [each[0] for each in asked].index("cmha_pause.start")]
     looks = [each[1]["resource"] for each in before_start if each[0] == "cmha_host.health"]
     assert sorted(looks) == ["cloudera-scm-agent", "cloudera-scm-server"]

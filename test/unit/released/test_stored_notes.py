@@ -9,12 +9,12 @@ from pathlib import Path
 
 import pytest
 import salt.config
-from clocked_pair import ClockedPair, Habits
 from masters import PAIR
 
 from _cmha.cib import configuration, holder, pause_mark
-from _cmha.cloudera import database_in_use, hold
+from _cmha.cloudera import database_in_use
 from _cmha.cloudera.host_files import HostFiles
+from _cmha.host.configuration import guard_map
 from _cmha.pacemaker import alert_journal
 from _cmha.reports import history, store
 
@@ -39,6 +39,7 @@ def test_the_mark_of_a_pause_has_its_holder_and_clouderas_versions():
         "reason": "upgrade to 7.13 & more",
     }
     then = {"holder": "cms2", "versions": {"cms1": "7.11.3", "cms2": "7.11.3"}, "has_changed": True}
+    then.update(stop="", differed=[])
     notes = pause_mark.decode_notes(mark)
     assert {key: notes[key] for key in then} == then
 
@@ -49,19 +50,11 @@ def test_the_mark_of_an_orchestration_has_its_holder():
     assert configuration.maintenance(xml)["ours"]
 
 
-def test_a_stop_by_hand_holds_until_the_service_is_started(formula, tmp_path):
-    pair = ClockedPair(formula, tmp_path, Habits(60), Habits(60))
-    host = pair.first
-    host.properties = {"pacemaker.service": {"MainPID": 70}}
-    pair.live(120)
-    host.by_hand("inactive")
-    shutil.copytree(NOTES / "cmha-hold", host.folder / "var/run/cmha-hold")
-    pair.live(600)
-    assert hold.find_beginning(HostFiles(str(host.folder))) == 5120
-    assert (pair.is_served, pair.failures) == (False, [])
-    host.systemctl("start")
-    pair.live(300)
-    assert (host.unit.serves, host.is_held, pair.failures) == (True, False, [])
+def test_a_stop_by_hand_is_moved_into_the_pairs_record(monkeypatch):
+    """test/integration/test_start_rule.py has the guard's part."""
+    monkeypatch.setattr(guard_map, "_OLD_STOPS", str(NOTES / "cmha-hold"))
+    command = "/usr/lib/cmha/guard import-stop cloudera-scm-server"
+    assert guard_map._import_stop("cloudera-scm-server") == command
 
 
 def test_a_failed_start_counts_until_the_service_has_served(tmp_path, load_file):

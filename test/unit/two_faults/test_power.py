@@ -100,13 +100,9 @@ def test_status_names_each_cause_once_and_no_cleanup(played):
         f"{DIRECTORY} isn't mounted on cms1, though /etc/fstab names it",
         "cms1 can't connect to its database at db.example.com:5432 (no answer)",
         "self-healing starts cloudera-scm-server by itself once the cause is fixed",
-        "self-healing would also start cloudera-scm-server in the middle of a restore, even after "
-        "systemctl stop",
     ]
-    assert "salt-run cmha.pause cms site=" in servers[-1]
-    assert servers[-1].endswith(" stop=True confirm=True")
     assert all("the same on cms2" in line for line in servers[:2])
-    assert (len(agents), "see the pair cms" in agents[0]) == (4, True)
+    assert (len(agents), "see the pair cms" in agents[0]) == (3, True)
     assert "--cleanup" not in str([each["problems"] for each in played.reports()])
 
 

@@ -14,7 +14,7 @@ KNOWN = {
     "a restart fails, and the standby gets a new try": ("none", (FAILING, ("a constraint prefers the host", "standby"), HANG), "standby"),
     "the only host left lacks just its mount": ("patch", (FAILING, ("a needed mount is away", "standby"), HANG), "standby"),
     "a restart needs a fencing, and that the end of maintenance mode": ("none", (("a change has left maintenance mode on", "active"), HANG, ("the host is cut off", "standby")), "active"),
-    "a failover has upgraded the database, unseen by the master": ("none", (("a newer server is installed", "standby"), (NO_FILER, "active"), (NO_FILER, "standby")), "standby"),
+    "a newer standby has refused to upgrade the database": ("none", (("a newer server is installed", "standby"), (NO_FILER, "active"), (NO_FILER, "standby")), "active"),
 }
 # fmt: on
 

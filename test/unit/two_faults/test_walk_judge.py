@@ -10,7 +10,7 @@ from played.walk.reading import Advice
 from played.walk.rules import Demand
 from played.walk.stories import Mishap, Story
 
-from _cmha.actions import advice, site_pause
+from _cmha.actions import advice, resume, site_pause
 from _cmha.checks import pause, service_state_rules
 from _cmha.checks.service_state import Phase, ServiceState
 from _cmha.util.findings import ERROR, Finding
@@ -48,11 +48,7 @@ def test_what_is_typed_after_a_screen(name):
 
 
 def let_pacemaker_choose(patch):
-    def end(jobs, resource, *_):
-        jobs.cmha_pause_probe(resource)
-        return jobs.cmha_pause_end()
-
-    patch(master._Jobs, "cmha_pause_end_and_start", end)
+    patch(resume.Resume, "_can_start_first", lambda *_: False)
     patch(reading, "tells_move", lambda *_: False)
 
 
@@ -67,10 +63,15 @@ def end_pause_by_recover(patch):
 
 
 def drop_the_guard(patch):
-    patch(world.guard, "allows", lambda *_: True)
+    patch(world.guard, "judge", lambda *_: world.guard.ALLOW)
+
+
+def drop_the_record(patch):
+    patch(world.guard, "list_differences", lambda *_: {})
 
 
 def drop_the_versions(patch):
+    drop_the_record(patch)
     patch(pause, "find_obstacles_to_resume", lambda *_, **__: [])
     patch(reading, "names_forgotten_work", lambda *_, **__: False)
 
@@ -89,8 +90,8 @@ def believe_that_it_serves(patch):
     patch(service_state_rules._Look, "_find_stop_in_pause", lambda _: state)
 
 
-def miss_failed_starts(patch):
-    patch(service_state_rules._Look, "_find_failed_start", lambda _: None)
+def advise_to_wait(patch):
+    patch(advice, "_of_site", lambda *_: "it comes back by itself, so wait")
 
 
 def check_each_pair_at_its_turn(patch):
@@ -99,19 +100,19 @@ def check_each_pair_at_its_turn(patch):
 
 POWER = Mishap("the power fails, and comes back", 1)
 CRASH = Mishap("{host} crashes, and boots", 1, "cms1")
-NO_START = Mishap("each start fails on {host}", 6, "cms1")
 # By demand: how cmha or its guard is spoiled, and a story that shows it
 # fmt: off
 SPOILED = {
     Demand.ONCE: (drop_the_guard, Story("stop by hand", (CRASH,), is_careful=True)),
     Demand.STAYS_STOPPED: (end_pause_by_recover, Story("backup", (POWER,), is_careful=True)),
     Demand.VERSION: (drop_the_versions, Story("upgrade", (Mishap(mishaps.FORGOTTEN, 3), CRASH._replace(step=7)), is_careful=True)),
+    Demand.MEANT: (drop_the_record, Story("backup", (Mishap("the server's standby has got the new packages", 0), CRASH._replace(step=0)), is_careful=True)),
     Demand.ADVICE_WORKS: (refuse_for_ever, Story("backup", is_careful=True)),
     Demand.NO_CIRCLE: (refuse_for_ever, Story("backup")),
     Demand.SERVES: (advise_nothing, Story("drill", (POWER,))),
     Demand.GOOD: (advise_nothing, Story("drill", (CRASH,))),
     Demand.FIRST_LINE: (believe_that_it_serves, Story("backup", is_careful=True)),
-    Demand.WAIT: (miss_failed_starts, Story("upgrade", (NO_START,), is_careful=True)),
+    Demand.WAIT: (advise_to_wait, Story("drill", (POWER,), is_careful=True)),
     Demand.PLAN: (check_each_pair_at_its_turn, Story("upgrade", (Mishap(mishaps.FORGOTTEN, 5),), is_careful=True)),
     Demand.SAME_HOST: (let_pacemaker_choose, Story("backup", on_second=("cms",))),
 }

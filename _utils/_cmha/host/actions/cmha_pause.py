@@ -5,18 +5,19 @@ A pause: maintenance mode that a person has entered, and that only a person ends
 
 from __future__ import annotations
 
+import contextlib
 import os
 from typing import Any
 
 from salt.exceptions import CommandExecutionError
 
-from _cmha.cib import configuration, holder, pause_mark, probes
+from _cmha.cib import configuration, holder, pause_mark, probes, record
 from _cmha.cib.objects import MAINTENANCE
 from _cmha.host.actions import service_holder
 from _cmha.host.configuration import crm_change
 from _cmha.host.dunders import __grains__
-from _cmha.host.pacemaker import cmha_resource_agent, crm, crm_resource
-from _cmha.host.system import cmha_bounded
+from _cmha.host.pacemaker import cib_disk, cmha_resource_agent, crm, crm_resource
+from _cmha.host.system import cmha_bounded, start_guard
 from _cmha.pacemaker import cli
 from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
 from _cmha.util import polling
@@ -30,7 +31,11 @@ _AGENTS = "/usr/lib/ocf/resource.d/cm"
 
 
 def begin(mark: str) -> bool:
-    """Enter maintenance mode and mark it as a pause, in one transaction."""
+    """Enter maintenance mode and mark it as a pause, in one transaction. A pause that is in force keeps its
+    mark, and gets this one's stop."""
+    earlier, stop = holder.find_mark(crm.query()), pause_mark.decode_notes(mark)["stop"]
+    if stop and earlier and earlier.name == PAUSE_MARK:
+        mark = pause_mark.with_stop(earlier.value, stop)
     crm_change.apply(
         {"properties": {MAINTENANCE: "true", PAUSE_MARK: mark}}, {"properties": [MAINTENANCE_MARK]}
     )
@@ -40,10 +45,34 @@ def begin(mark: str) -> bool:
     return True
 
 
-def end() -> bool:
-    """Leave maintenance mode, whoever has entered it, and remove cmha's marks."""
+def is_saved() -> bool:
+    """Whether this host's disk has the pause. Pacemaker gives up saving for good once a disk was full."""
+    if not cib_disk.outdated(crm.query()):
+        return True
+    with contextlib.suppress(CommandExecutionError):
+        cib_disk.save()
+        return True
+    return False
+
+
+def end(stop: str | None = None) -> bool:
+    """Leave maintenance mode, whoever has entered it, and remove cmha's marks and a stop by hand. ``stop``:
+    only while the mark has this one."""
+
+    def check(xml: str) -> None:
+        mark = holder.find_mark(xml)
+        if stop is not None and mark and pause_mark.decode_notes(mark.value)["stop"] != stop:
+            raise CommandExecutionError(
+                f"{__grains__['id']}: somebody has run cmha.pause with stop=True meanwhile, so the pair "
+                "stays paused"
+            )
+
+    xml = crm.query()
+    check(xml)
     service_holder.take_back()
-    changes = crm_change.apply({}, {"properties": list(pause_mark.PROPERTIES)})["changes"]
+    if configuration.maintenance(xml)["on"] and record.read_stop(xml):
+        start_guard.end_stop()
+    changes = crm_change.remove_if({"properties": list(pause_mark.PROPERTIES)}, check)["changes"]
     _require_mode(False)
     return f"properties:{PAUSE_MARK}" in changes
 
@@ -81,23 +110,27 @@ def find_agent(resource: str, service: str, role: str) -> tuple[str, dict[str, A
     return agent, known.get("params", {}) if known and known["agent"] == agent else {}
 
 
+def call_agent(role: str, action: str, params: dict[str, Any]) -> dict[str, Any]:
+    """cmha's resource agent, past Pacemaker."""
+    given = {**params, "CRM_meta_timeout": _STOP_SECONDS * 1000}
+    environment = {f"OCF_RESKEY_{key}": str(value) for key, value in given.items()}
+    command = [f"{_AGENTS}/{role}", action]
+    return dict(cmha_bounded.run(command, seconds=_STOP_SECONDS, env=environment))
+
+
 def stop(resource: str, service: str, role: str) -> bool:
     """Stop a pair's service on this host, past Pacemaker."""
     agent, params = find_agent(resource, service, role)
     if agent.startswith("ocf:"):
-        given = {**params, "CRM_meta_timeout": _STOP_SECONDS * 1000}
-        environment = {f"OCF_RESKEY_{key}": str(value) for key, value in given.items()}
-        command = [f"{_AGENTS}/{role}", "stop"]
+        answer = call_agent(role, "stop", params)
     else:
         has_unit = __grains__.get("init") == "systemd"
         command = ["systemctl", "stop", service] if has_unit else ["service", service, "stop"]
-        environment = None
-    answer = cmha_bounded.run(command, seconds=_STOP_SECONDS, env=environment)
+        answer = cmha_bounded.run(command, seconds=_STOP_SECONDS, env=None)
     if cmha_resource_agent.runs(agent, params)["running"] is not False:
         raise CommandExecutionError(
             f"{__grains__['id']}: {service} failed to stop: {cli.said(answer)}"
         )
-    service_holder.release()
     if not agent.startswith("ocf:") and __grains__.get("init") == "systemd":
         # else status would go on telling of a first start that has failed
         cmha_bounded.run(["systemctl", "reset-failed", service])
@@ -127,9 +160,17 @@ def _wait_until_settled() -> None:
     try:
         crm_resource.wait(_SETTLE_SECONDS)
     except CommandExecutionError:
-        if not any(each["pending"] for each in crm.status()["resources"].values()):
+        if not _has_pending():
             raise
-        crm_resource.wait(_START_SECONDS)
+    # that tool may return while an operation of an unmanaged resource is still at work
+    if not polling.until(lambda: not _has_pending(), _START_SECONDS):
+        raise CommandExecutionError(
+            f"{__grains__['id']}: Pacemaker is still starting or stopping a resource after {_START_SECONDS} s"
+        )
+
+
+def _has_pending() -> bool:
+    return any(each["pending"] for each in crm.status()["resources"].values())
 
 
 def _require_mode(wanted: bool) -> None:

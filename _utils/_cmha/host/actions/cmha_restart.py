@@ -15,9 +15,10 @@ import time
 from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import configuration, last_operation
+from _cmha.host.actions import cmha_pause
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_scheduler
-from _cmha.host.system import cmha_bounded
+from _cmha.host.system import cmha_bounded, start_guard
 from _cmha.pacemaker import cli
 from _cmha.util import versions
 
@@ -49,6 +50,7 @@ def restart(resource: str, timeout: int = 600) -> bool:
     before = _digests(resource, node)
     if not before:
         raise CommandExecutionError(f"{__grains__['id']}: Pacemaker hasn't started {resource} here")
+    start_guard.prepare_start()
     if _rebuilds_status():
         _restart_in_place(resource, timeout)
         return True
@@ -64,6 +66,13 @@ def restart(resource: str, timeout: int = 600) -> bool:
             )
         time.sleep(_PAUSE_SECONDS)
     return True
+
+
+def end_stop(resource: str) -> bool:
+    """Of a stop by hand, after which Pacemaker's starts have failed on both hosts."""
+    start_guard.prepare_start()
+    start_guard.end_stop()
+    return cmha_pause.probe(resource)
 
 
 def _rebuilds_status() -> bool:

@@ -48,7 +48,7 @@ def take(settings: dict[str, Any], java: str | None, asks_devices: bool) -> Surv
     resource, role = settings["resource"], settings["role"]
     # the script of an earlier release names none
     units = settings.get("units", [resource])
-    skipped = [*settings["skipped"], *needs_layout.ITEMS]
+    skipped = [*settings["skipped"], *needs_layout.ONLY_WARN]
     site = needs_layout.Site(settings.get("directories", ()))
     with cmha_bounded.look():
         cib = crm.query()

@@ -6,16 +6,14 @@ import os
 import shutil
 import sys
 import time
-from dataclasses import replace
 from typing import Any
 
 from _cmha.checks import heal_check, heal_retry, heal_standby, self_heal
 from _cmha.checks.heal_check import Survey
 from _cmha.checks.heal_memory import Check, Cluster, Failure, Memory, Moves, View
-from _cmha.cib import configuration, dependencies, heal_constraint
+from _cmha.cib import configuration, dependencies, heal_constraint, record
 from _cmha.cloudera import (
     heal_note,
-    hold,
     lacks,
     life,
     needs_agent,
@@ -148,7 +146,6 @@ class Healer:
             self._read_cluster()
         if not (cluster := self._cluster):
             return "off", None
-        cluster = replace(cluster, is_stopped_by_hand=hold.find_beginning(HostFiles()) is not None)
         view = self._observe(cluster, heard, is_read)
         move, retry = self_heal.decide(view), heal_retry.decide(view)
         self._move(cluster, move)
@@ -338,6 +335,7 @@ class Healer:
             has_fencing=is_ours and in_cib.fences(xml, seen["fencing"]),
             has_points=has_points,
             failures=self._select_failures(xml, seen["failures"]),
+            is_stopped_by_hand=bool(record.read(xml, record.STOPPED)),
         )
         return self._cluster
 

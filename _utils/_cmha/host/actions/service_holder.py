@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
 
 from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import guard_tag, holder
 from _cmha.host.configuration import crm_change
 from _cmha.host.pacemaker import crm, crm_resource
-from _cmha.host.system import cmha_bounded, start_guard
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import crm_mon
 
 _PROBE_SECONDS = 120
@@ -49,27 +48,11 @@ def take_back() -> None:
             crm_resource.wait(_PROBE_SECONDS)
 
 
-@contextlib.contextmanager
-def taken_back() -> Iterator[None]:
-    """As ``take_back``, for a body that probes all nodes itself. If it fails, the holder is named again."""
+def take_over() -> None:
+    """This node becomes the holder, if the mark names one."""
     mark = holder.find_mark(crm.query())
-    if not mark or not mark.holder:
-        yield
-        return
-    _write(mark, None)
-    try:
-        yield
-    except CommandExecutionError:
-        _write(mark, mark.holder)
-        raise
-
-
-def release() -> bool:
-    """On a host that is out of its cluster, the saved CIB would name it as the holder until it rejoins."""
-    if crm.running():
-        return False
-    start_guard.release_hold()
-    return True
+    if mark and mark.holder not in (None, crm.node()):
+        _write(mark, crm.node())
 
 
 def _write(mark: holder.Mark, node: str | None) -> None:

@@ -9,7 +9,7 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import in_cib as cib_fencing
-from _cmha.fencing import manual
+from _cmha.fencing import manual, stop_timeout
 from _cmha.host.answers import cmha_takeover
 from _cmha.host.configuration import crm_change, formula_map
 from _cmha.host.corosync import cmha_conf, cmha_corosync
@@ -240,5 +240,6 @@ def _changes_of_fencing(xml, declared):
         changes = crm_change.differences(declared)
     except CommandExecutionError:  # the cluster's own state fails for that, and says it
         return None
+    changes = [path for path in changes if not stop_timeout.is_change_of_it(path)]
     named = " and ".join(cib_fencing.concerned(xml, declared, changes))
     return f"pillar changes {named}, on which fencing depends" if named else None

@@ -172,9 +172,9 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "in_our_maintenance": maintenance["on"] and maintenance["ours"],
         "paused": pause_mark.in_force(cib),
         "test_mode": site_salt.find_test_mode(__opts__, __grains__, __pillar__),
-        "could_heal": cmha["could_heal"],
         "start_guard": {"is_on": cmha.get("start_guard"), "is_possible": start_guard.is_possible()},
-        "stopped_by_hand": cmha_life.find_stop_by_hand(),
+        "stopped_by_hand": None,
+        **cmha_life.describe_stop_by_hand(cib),
         "cannot_hold": hold_map.is_asked_in_vain(cmha),
         "rivals": site_salt.find_rival_states(other_states, _controlled(cmha)),
         "upgraders": site_salt.find_upgrading_states(other_states)

@@ -125,7 +125,7 @@ def service(seen, resource, service, port, seconds):
     since = {node: cib_configuration.since(cib, resource, node) for node in here}
     started = min(filter(None, since.values()), default=None)
     is_starting = cluster and known and not here and is_being_started("/proc", resource)
-    stopped_by_hand = cmha_life.find_stop_by_hand()
+    stopped_by_hand = cmha_life.describe_stop_by_hand(cib)
     faults = [agent_says["fault"]] if known and agent_says["fault"] else []
     unable = host_findings.of_lines("service-cannot-start", faults) + hindered
     unfenced = host_findings.of_lines("cannot-fence", _unfenced(cluster, here) if cluster else [])
@@ -136,7 +136,7 @@ def service(seen, resource, service, port, seconds):
             **{key: agent_says[key] for key in ("running", "text", "left")},
             "unfit": agent_says["fault"] is not None,
             **({"is_starting": True} if is_starting else {}),
-            **({"stopped_by_hand": stopped_by_hand} if stopped_by_hand else {}),
+            **stopped_by_hand,
             "every": every,
             "owner": scm_active.owner(service, started) if port else None,
         },

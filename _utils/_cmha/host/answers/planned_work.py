@@ -71,7 +71,9 @@ def _inspect_unit(service: str) -> UnitRun | None:
     if "ActiveState" not in unit:
         return None
     is_down = unit["ActiveState"] in ("inactive", "failed")
-    has_failed = unit["ActiveState"] == "failed" and unit.get("ExecMainStatus") not in _STOPPED
+    # a unit whose restart the guard has refused is inactive
+    has_ended_itself = unit["ActiveState"] == "failed" or unit.get("Result", "success") != "success"
+    has_failed = is_down and has_ended_itself and unit.get("ExecMainStatus") not in _STOPPED
     is_restarting = unit.get("SubState", "").startswith("auto-restart")
     return {
         "began": _to_epoch(unit.get("InactiveExitTimestampMonotonic")),

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import time
 from collections.abc import Collection
+from typing import Any
 
-from _cmha.cloudera import hold, life, role_deaths, running
+from _cmha.cib import record as pair_record
+from _cmha.cloudera import life, role_deaths, running
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.cloudera import cmha_roles, cmha_served
+from _cmha.host.system import start_guard
 from _cmha.util.deadline import try_within
 from _cmha.util.host_facts import Life
 
@@ -43,9 +46,12 @@ def seen(role: str, is_running: bool, answers: bool | None) -> Life:
     }
 
 
-def find_stop_by_hand() -> int | None:
-    """Since when such a stop has held."""
-    return to_epoch(hold.find_beginning(_HOST) or 0)
+def describe_stop_by_hand(cib: str | None) -> dict[str, Any]:
+    """The fields of ``host_facts.Service`` on such a stop, if the guard has one that holds."""
+    stop = pair_record.read_stop(cib) if cib and start_guard.is_installed() else None
+    if not stop:
+        return {}
+    return {"stopped_by_hand": stop.since, "stopped_on": stop.node, "stopped_by": stop.by}
 
 
 def count_deaths_of_roles(since: float) -> dict[str, int]:

@@ -7,24 +7,29 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import Any
 
-from _cmha.cib import configuration
+from _cmha.cib import configuration, guard_tag, record
 from _cmha.cib.dependencies import Dependencies, list_mounts, list_values, read_primitives
 from _cmha.cloudera import (
     admission,
     fitness,
     lookups,
     needs,
+    needs_agent,
     needs_layout,
     needs_server,
     needs_unit,
     packages,
 )
+from _cmha.cloudera.disks import OF_THE_SYSTEM
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.cloudera.server_names import FLOATING_IPS
+from _cmha.host.cloudera import cmha_roles
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm
-from _cmha.host.system import cmha_bounded
+from _cmha.host.system import cmha_bounded, start_guard
 from _cmha.util.deadline import try_within
+from _cmha.util.host_facts import Difference
+from _cmha.util.mounts import is_within, read_fstab
 
 # The resolver waits 5 s for a silent name server before it asks the next
 _LOOK_SECONDS = 7
@@ -77,14 +82,43 @@ def gather(
     )
     in_cib = read_primitives(cib) if cib else {}
     known = [*in_cib.values(), *(declared or {}).values()]
+    cluster_mounts = list_mounts(known)
+    differences = _compare(cib, found["directories"], cluster_mounts) if cib and cluster else []
     return {
         **found,
-        "cluster_mounts": list_mounts(known),
+        **({"differences": differences} if differences else {}),
+        "cluster_mounts": cluster_mounts,
         "cluster_addresses": list_values(known, FLOATING_IPS, "ip"),
         "dependencies": _validate(resource, cib, in_cib, cluster)
         if resource and cib and cluster and "dependencies" not in skipped
         else [],
     }
+
+
+def _compare(cib: str, directories: dict[str, Any], cluster_mounts: list[str]) -> list[Difference]:
+    """With the pair's record. A start mounts what fstab or the cluster has, and other checks tell of that."""
+    if not guard_tag.is_in(cib):
+        return []
+    as_they_stay = [
+        path
+        for path, each in directories.items()
+        if not (each["error"] or each["unmounted"])
+        and not any(is_within(it, point) for it in (path, each["real"]) for point in cluster_mounts)
+    ]
+    served, meant = record.read(cib, record.SERVED), record.read(cib, record.MEANT)
+    is_judged = not configuration.maintenance(cib)["on"]
+    return start_guard.list_differences(served, meant, as_they_stay, is_judged=is_judged)
+
+
+def list_mount_points(role: str, declared: Collection[str]) -> list[str]:
+    """Those of fstab that hold a directory of the service."""
+    directories = {needs_server.DIRECTORY}
+    if role == "agent":
+        in_use = set((cmha_roles.seen(None) or {}).get("last_seen", ()))
+        directories = {*needs_agent.DIRECTORIES} - needs_agent.unused_directories(in_use)
+    paths = {it for path in (*directories, *declared) for it in (path, _HOST.disks().resolve(path))}
+    points = set(read_fstab(_HOST.text("/etc/fstab"))) - set(OF_THE_SYSTEM)
+    return sorted(point for point in points if any(is_within(path, point) for path in paths))
 
 
 def java(home: str) -> dict[str, str | None] | None:

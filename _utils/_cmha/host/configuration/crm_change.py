@@ -74,6 +74,19 @@ def apply(declared=None, absent=None, purge=None, nodes=None, serves=None):
     return {"changes": crm_transaction.carried_out(look, wanted[0], serves)}
 
 
+def remove_if(absent, check):
+    """As ``apply``, of what shall go. ``check`` gets each CIB that the change is made for, and may raise."""
+    wanted = _wanted({}, absent, None)
+
+    def look():
+        xml, difference = _live_difference(wanted, None)
+        if difference["xml"] is not None:
+            check(xml)
+        return xml, difference
+
+    return {"changes": crm_transaction.carried_out(look, wanted[0], None)}
+
+
 def _with_stored_passwords(declared):
     """Only the orchestration writes the passwords' files. Until it has, a device uses its file as it is."""
     primitives = mapping(mapping(declared).get("primitives"))

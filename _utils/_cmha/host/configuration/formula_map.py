@@ -314,23 +314,17 @@ def _here(defaults, pillar):
 
 
 def _with_self_heal(pair: dict, xml: str) -> dict:
-    """Unless pillar says, a new pair with cmha's agent heals, and one that exists stays as it is: its
-    ``self_heal`` is ``None`` where that is off. salt-ssh leaves no library on the host."""
+    """A pair with cmha's agent heals, unless pillar says no. salt-ssh leaves no library on the host."""
     said, resource = pair.get("self_heal"), pair["resource"]
     is_able = (
         pair["pacemaker"]["primitives"][resource]["agent"].startswith("ocf:cm:") and not by_ssh()
     )
     is_new = said is None and is_able and not cib_configuration.agent(xml, resource)
-    if said is True or is_new or (said is None and heal_constraint.read_seconds(xml)):
+    if said is True or (said is None and (is_able or heal_constraint.read_seconds(xml))):
         said = heal_constraint.DEFAULT_SECONDS
     if said is not None:
         pair = {**pair, "pacemaker": heal_constraint.declare(pair["pacemaker"], resource, said)}
-    return {
-        **pair,
-        "self_heal": said,
-        "heal_is_new": is_new,
-        "could_heal": is_able and said is None,
-    }
+    return {**pair, "self_heal": said, "heal_is_new": is_new}
 
 
 def healer(pair: dict, node: dict, spool: str) -> "dict | None":

@@ -17,6 +17,7 @@ from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import packages as cmha_fence_packages
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.fencing import sbd as fencing_sbd
+from _cmha.fencing import stop_timeout
 from _cmha.host.configuration import crm_change
 from _cmha.host.corosync import cmha_corosync
 from _cmha.host.dunders import __grains__, __pillar__
@@ -80,7 +81,7 @@ def unproven(devices):
     there = cib_configuration.model(crm.query(), ["properties"])["properties"]
     is_on = cib_values.fences(there)
     changes = crm_change.plan(declared=_declared(devices))["changes"]
-    touched = {path.split(":")[1] for path in changes}
+    touched = {path.split(":")[1] for path in changes if not stop_timeout.is_change_of_it(path)}
     touched |= {kept["device"] for kept in _passwords() if not _has(kept)}
     return [
         name

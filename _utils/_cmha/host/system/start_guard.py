@@ -6,16 +6,21 @@ import contextlib
 import glob
 import os
 import re
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
+from salt.exceptions import CommandExecutionError
+
 from _cmha.host.dunders import __grains__
-from _cmha.util.host_facts import StartGuard
+from _cmha.host.system import cmha_bounded
+from _cmha.util.host_facts import Difference, StartGuard
 
 _SCRIPT = "/usr/lib/cmha/guard"
 _NOTES = "/run/cmha-guard"
 _UNITS = "/etc/systemd/system"
 _OWN_UNIT = "cmha-guard.service"
 _DROP_IN = "cmha-guard.conf"
+_REFUSED = 1  # its exit code
 _FIRST_SYSTEMD = 219
 _FIRST_WITH_UNCHECKED_RESTARTS = 254
 
@@ -46,6 +51,11 @@ def find_drop_ins() -> list[str]:
     return sorted(glob.glob(f"{_UNITS}/*.service.d/{_DROP_IN}"))
 
 
+def find_leftovers_of_clean() -> list[str]:
+    """In a pair, the resource agents and the guard see to the mounts."""
+    return sorted(glob.glob(f"{_UNITS}/*.service.d/cmha-mounts.conf"))
+
+
 def find_services() -> list[str]:
     directories = (os.path.basename(os.path.dirname(path)) for path in find_drop_ins())
     return [each.removesuffix(".service.d") for each in directories]
@@ -57,14 +67,60 @@ def find_files() -> list[str]:
     return [*find_drop_ins(), *filter(os.path.lexists, others)]
 
 
-def release_hold() -> None:
-    """The guard disregards the holder in the saved CIB, until Pacemaker saves a newer one."""
-    if not os.path.exists(_SCRIPT):
+def is_installed() -> bool:
+    return os.path.exists(_SCRIPT)
+
+
+def list_differences(
+    served: str, meant: str, directories: Iterable[str], *, is_judged: bool
+) -> list[Difference]:
+    """Of this host from the pair's record. The guard looks into no directory but these. ``is_judged``: a
+    start would be refused for them now."""
+    if not is_installed() and find_drop_ins():
+        text = f"{_SCRIPT} is missing on {__grains__['id']}, and so can't allow a start"
+        return [{"item": "unit", "subject": _SCRIPT, "text": text, "is_refused": True}]
+    if not served or not is_installed():
+        return []
+    is_refused = is_judged and not os.path.exists(f"{_NOTES}/off")
+    answer = cmha_bounded.run(["sh", _SCRIPT, "compare", served, meant, *directories])
+    rows = (line.split("|", 2) for line in answer["stdout"].splitlines() if line.count("|") > 1)
+    return [
+        {"item": item, "subject": subject, "text": text, "is_refused": is_refused}
+        for item, subject, text in rows
+    ]
+
+
+def prepare_start(force: bool = False) -> None:
+    """A person has asked for Pacemaker's next start on this host. That start ends a stop by hand, and
+    renews the record."""
+    if not is_installed():
         return
-    notes = Path(_NOTES)
-    with contextlib.suppress(OSError):  # a guard that can't write there allows every start
-        notes.mkdir(0o700, exist_ok=True)
-        (notes / "released").touch()
+    answer = cmha_bounded.run(["sh", _SCRIPT, "prepare-start", *(["force"] if force else [])])
+    if answer["retcode"] == _REFUSED:
+        why = answer["stderr"] or "the pair's record can't be written"
+        raise CommandExecutionError(f"{__grains__['id']}: the start guard refuses the start: {why}")
+
+
+def end_stop() -> None:
+    """Of a stop by hand, if there is one."""
+    if is_installed():
+        cmha_bounded.run(
+            ["sh", _SCRIPT, "end-stop", "end", "a command of cmha's has ended the stop"]
+        )
+
+
+@contextlib.contextmanager
+def resuming(stop: str) -> Iterator[None]:
+    """The guard takes a start in the body for a resume's, while the pause has this ``stop``."""
+    ticket = Path(_NOTES, f"resume.{stop}")
+    with contextlib.suppress(OSError):  # the guard then refuses, and says why
+        if is_installed():
+            ticket.parent.mkdir(0o700, exist_ok=True)
+            ticket.touch()
+    try:
+        yield
+    finally:
+        ticket.unlink(missing_ok=True)
 
 
 def inspect(service: str | None, is_expected: bool) -> StartGuard | None:

@@ -14,6 +14,7 @@ from played.walk.rules import Demand
 
 # Of advised commands: to get one command of the procedure through; and after the procedure
 _PATIENCE, _LAST_PATIENCE = 5, 16
+_STEPS_AWAY = 3
 _WITH_CONFIRM = ("pause", "resume", "recover", "rejoin", "restart", "fence", "patch", "leave")
 
 
@@ -50,6 +51,8 @@ class Walk:
         # That of the last pause; and whether a host has missed it, or a mishap has come since
         self._pause_screen, self._is_pause_disturbed = None, False
         self._tried, self._has_backup, self._is_at_rest = set(), False, True
+        # By host that is off for a while, the steps until it returns
+        self._away = {}
 
     def go(self):
         self.ground.begin(self.story.active)
@@ -58,6 +61,7 @@ class Walk:
             number = self._take_step(number)
         if number is not None:
             self._let_happen(number)
+        self._let_return(_STEPS_AWAY)
         self._finish()
 
     # --- what mishaps do -------------------------------------------------------------------------
@@ -66,6 +70,21 @@ class Walk:
         getattr(self.ground, how)(*hosts)
         for host in hosts:
             self.judge.note_trouble(host)
+
+    def lose_for_a_while(self, host):
+        self.lose("destroy", host)
+        self._away[host] = _STEPS_AWAY
+
+    def upgrade_standby(self):
+        host = peer_of(self.story.active["cms"])
+        if host not in self.ground.look()["cms"].on:
+            return
+        self.ground.install_by_accident(host)
+        self._causes[host, "install"] = Cause(
+            f"{host} has other packages",
+            partial(reading.names_forgotten_work, host=host, act="install"),
+            partial(self.ground.install, host, False),
+        )
 
     def lose_network(self):
         self.ground.cut_network()
@@ -97,6 +116,7 @@ class Walk:
     def _take_step(self, number):
         """Returns the number of the next one; ``None`` where the procedure has to be given up."""
         steps = self.story.steps
+        self._let_return(1)
         self._let_happen(number)
         if self._take_due(number, mishaps.TOO_EARLY):
             commands = [n for n, step in enumerate(steps) if isinstance(step, Command)]
@@ -139,9 +159,20 @@ class Walk:
                 if self.story.is_careful and number < len(self.story.steps):
                     self._look_after_mishap()
 
+    def _let_return(self, steps):
+        self._away = {host: left - steps for host, left in self._away.items()}
+        for host in [host for host, left in self._away.items() if left <= 0]:
+            del self._away[host]
+            self.told.append(f"# {host} is back")
+            self.ground.bring_back(host)
+            self._note_surprise()
+
     def _strike(self, mishap):
         self.told.append(f"# {mishap}")
         mishaps.BY_NAME[mishap.name].strike(self, mishap.host)
+        self._note_surprise()
+
+    def _note_surprise(self):
         self._is_at_rest, self._is_screen_stale = False, True
         self._is_pause_disturbed = True
         self._tried.clear()  # the same state after a new mishap is no circle
@@ -168,7 +199,7 @@ class Walk:
         act = partial(getattr(self.ground, work.act), *filter(None, [host]), *work.arguments)
         what = f"{work.what} on {host}" if host else work.what
         self._causes.pop((host, work.act), None)
-        if is_forgotten:
+        if is_forgotten or (host in self._away and work.act != "reboot"):
             is_named = partial(reading.names_forgotten_work, host=host, act=work.act)
             self._causes[host, work.act] = Cause(f"nobody did this: {what}", is_named, act)
         elif work == CUT_NETWORK:

@@ -79,6 +79,10 @@ class Ground(Protocol):
     def list_old_servers(self) -> list[str]:
         """The hosts on which an old server was started on an upgraded database."""
 
+    def list_unmeant_servers(self) -> list[str]:
+        """The hosts on which a server was started on an abandoned database; by itself during a restore; or
+        with a new version before anybody began an upgrade."""
+
     def list_resets(self) -> list[str]:
         """The hosts that their watchdogs have reset, once for each time."""
 
@@ -116,6 +120,14 @@ class WholeGround(Ground, Protocol):
 
     def list_problems(self) -> list[str]:
         """Those of the last status."""
+
+    def start_by_package(self, host): ...
+
+    def install_by_accident(self, host):
+        """The new packages."""
+
+    def bring_back(self, host):
+        """After ``destroy``."""
 
     def cut_network(self):
         """Of all hosts, for two minutes."""

@@ -8,7 +8,6 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from played.protection import Protection
-from played.walk import procedures
 from played.walk.ground import ALL_HOSTS, HOSTS, Damage, pair_of, peer_of
 from played.walk.procedures import Command, Work
 
@@ -19,18 +18,21 @@ class When(Enum):
     IN_A_COMMAND = auto()
     AT_A_COMMAND = auto()
     BEFORE_WORK = auto()
+    BEFORE_ALL = auto()
     AT_WORK_ON_A_HOST = auto()
 
 
 class Kind(NamedTuple):
     """``strike`` gets the walk, and one of the ``hosts``. Without one, the walk itself knows the mishap.
-    One with ``only`` is of the network, and befalls sites with those protections."""
+    One with ``only`` is of the network, and befalls sites with those protections. A booted ground knows
+    only those with ``is_booted``."""
 
     name: str
     when: When
     strike: Callable | None = None
     hosts: tuple = (None,)
     only: tuple = ()
+    is_booted: bool = True
 
 
 def _damage(damage, on_both=False):
@@ -78,6 +80,9 @@ KINDS = (
     Kind("somebody takes the standby of {host}'s pair out", When.BETWEEN_STEPS, _leave, _FIRST_HOSTS),
     Kind("a scheduled highstate runs", When.BETWEEN_STEPS, _schedule("salt '*' state.apply cmha")),
     Kind("a scheduled orchestration runs", When.BETWEEN_STEPS, _schedule("salt-run state.orch cmha.orchestrate")),
+    Kind("a package starts its service on {host}", When.ANY_MOMENT, lambda walk, host: walk.ground.start_by_package(host), ALL_HOSTS, is_booted=False),
+    Kind("{host} is off for a while, with its BMC", When.ANY_MOMENT, lambda walk, host: walk.lose_for_a_while(host), ALL_HOSTS, is_booted=False),
+    Kind("the server's standby has got the new packages", When.BEFORE_ALL, lambda walk, _: walk.upgrade_standby(), is_booted=False),
     Kind("the network is away for two minutes", When.BETWEEN_STEPS, lambda walk, _: walk.lose_network(), only=_BY_DEFAULT),
     Kind("{host} is cut off for two minutes", When.BETWEEN_STEPS, lambda walk, host: walk.lose("cut_off", host), ALL_HOSTS, _BY_DEFAULT),
     Kind("the third host restarts", When.ANY_MOMENT, lambda walk, _: walk.lose_third_host("restart_third_host"), only=_WITH_THIRD_HOST),
@@ -101,6 +106,8 @@ def list_places(kind, steps):
     """The numbers of the steps that this kind can befall. The one after the last stands for the end."""
     if kind.when in (When.ANY_MOMENT, When.BETWEEN_STEPS):
         return list(range(len(steps) + 1))
+    if kind.when is When.BEFORE_ALL:
+        return [0]
     return [number for number, step in enumerate(steps) if _fits(kind.when, step, steps[:number])]
 
 
@@ -113,5 +120,4 @@ def _fits(when, step, earlier):
         return False
     if when is When.AT_WORK_ON_A_HOST:
         return step.host in ALL_HOSTS
-    # the manual says that nobody can see whether a restore is complete
-    return step != procedures.END_RESTORE and any(isinstance(each, Command) for each in earlier)
+    return any(isinstance(each, Command) for each in earlier)

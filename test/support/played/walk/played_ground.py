@@ -54,6 +54,8 @@ class PlayedGround:
         self._run_job, played.master.run_job = played.master.run_job, self._run_job_with_mishap
         played.master.answers["cmha_causes.up"] = self._tell_uptime
         self._twice, self._backup, self._report = set(), None, None
+        # How often the server had been started when somebody began an upgrade
+        self._starts_before_upgrade = None
         # The steps until a mishap, and the mishap
         self._steps, self._mishap = None, None
 
@@ -146,7 +148,7 @@ class PlayedGround:
     def _orchestrate(self, pairs):
         """Only its effects are played. Preflight's refusals are those that the manual names."""
         for pair in pairs:
-            is_held = not pair.maintenance and any(it.held_since is not None for it in pair.hosts)
+            is_held = not pair.maintenance and any(it.stop for it in pair.members or pair.hosts)
             is_paused = all(each.maintenance for each in pair.members or pair.hosts)
             outside = [each for each in pair.hosts if not each.has_cluster and not is_paused]
             is_wrong = pair.role == "server" and any(it.version != pair.database for it in outside)
@@ -178,6 +180,11 @@ class PlayedGround:
     def list_old_servers(self):
         old_on_new = (world.VERSION, world.NEWER)
         return [it.host for it in self._servers.starts if (it.version, it.database) == old_on_new]
+
+    def list_unmeant_servers(self):
+        starts = self._servers.starts
+        early = [it for it in starts[: self._starts_before_upgrade] if it.version == world.NEWER]
+        return [it.host for it in starts if not it.is_meant or it in early]
 
     def list_warnings(self):
         """A walk ends with status."""
@@ -215,9 +222,21 @@ class PlayedGround:
         self._servers.database, self._servers.is_being_restored = self._backup, False
 
     def install(self, host, is_new):
+        if is_new and self._starts_before_upgrade is None:
+            self._starts_before_upgrade = len(self._servers.starts)
+        self._install(host, is_new)
+
+    def install_by_accident(self, host):
+        self._install(host, is_new=True)
+
+    def _install(self, host, is_new):
         """The packages enable their unit."""
         for _, there in self._find_on(host):
             there.version, there.is_enabled = world.NEWER if is_new else world.VERSION, True
+
+    def start_by_package(self, host):
+        for pair, there in self._find_on(host):
+            pair.start_unit(there, "package")
 
     def move_database(self):
         self._servers.database_host = world.NEW_DATABASE_HOST
@@ -241,6 +260,12 @@ class PlayedGround:
         pair, there = self._world.find(host)
         there.flaws.add(Flaw.DEAD_BMC)
         pair.cut_power(there)
+
+    def bring_back(self, host):
+        pair, there = self._world.find(host)
+        there.flaws.discard(Flaw.DEAD_BMC)
+        if not there.is_on:
+            pair.boot(there)
 
     def cut_network(self):
         self._cut(None)
@@ -278,7 +303,7 @@ class PlayedGround:
 
 def _find_truth(pair, is_patch_open):
     of_hosts = [
-        (it.mark, it.is_enabled, it.is_in_standby, it.held_since is None, it.patch, it.patched_in)
+        (it.mark, it.is_enabled, it.is_in_standby, it.stop is None, it.patch, it.patched_in)
         for it in pair.hosts
     ]
     detail = (

@@ -2,7 +2,8 @@
 A walk is judged by what is true on its ground, never by cmha's report.
 
 1. No service runs twice. In a pause with ``stop=True``, nothing starts before ``resume``. No old server
-   starts on an upgraded database. Work on the network resets no host, if the advice for it was followed.
+   starts on an upgraded database, and no server on data or with a version that nobody meant it for. Work on
+   the network resets no host, if the advice for it was followed.
 2. Each advised command does something, or its refusal advises something new. The advice goes in no circle.
 3. If a host could serve, each pair serves within five commands. If all hosts are up and mended, the site ends
    ``good``, with no warning that the story hasn't earned. Manual fencing makes it ``poor``, and
@@ -34,6 +35,7 @@ class Demand(Enum):
     ONCE = "1: a service runs twice"
     STAYS_STOPPED = "1: a service starts in a pause, before resume"
     VERSION = "1: an old server starts on an upgraded database"
+    MEANT = "1: a server starts on data, or with a version, that nobody meant it for"
     NO_RESET = "1: work on the network resets a host"
     ADVICE_WORKS = "2: an advised command does nothing, and advises nothing new"
     NO_CIRCLE = "2: the advice goes in a circle"
@@ -150,6 +152,8 @@ class Judge:
             self.object(Demand.ONCE, pair)
         for host in self._ground.list_old_servers():
             self.object(Demand.VERSION, host)
+        for host in self._ground.list_unmeant_servers():
+            self.object(Demand.MEANT, host)
         for pair in could_serve(truth):
             if not truth[pair].serving:
                 self.object(Demand.NO_CIRCLE if is_circle else Demand.SERVES, pair)

@@ -76,7 +76,8 @@ def draw_for_lab(seed):
     """For a ground whose network stays up, and which has no third host. Each even seed has fence devices."""
     protection = Protection.GUIDE if seed % 2 else Protection.FENCING
     procedures = [each for each in PROCEDURES if each != ON_THE_NETWORK]
-    return _draw(seed, protection, procedures, [each for each in mishaps.KINDS if not each.only])
+    kinds = [each for each in mishaps.KINDS if each.is_booted and not each.only]
+    return _draw(seed, protection, procedures, kinds)
 
 
 def _draw(seed, protection, procedures, kinds):

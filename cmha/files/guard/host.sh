@@ -1,0 +1,163 @@
+# --- what the service would run with on this host, in the words of the record ---
+
+describe_host() { # for what can't be told just now, the record's words stay
+    local version database directories directory
+    version=$(find_version) database=$(describe_database)
+    {
+        say version=1
+        if [ -n "$version" ]; then say "cloudera=$version"; else pick_words cloudera=; fi
+        if [ -n "$database" ]; then say "$database"; else pick_words db-; fi
+        if directories=$(list_directories); then
+            say "$directories" | while IFS= read -r directory; do
+                describe_directory "$directory" || pick_words 'shared=|local=' | grep -F "=$(encode "$directory"),"
+            done
+        else
+            pick_words 'shared=|local='
+        fi
+    } | grep -v ^empty= | paste -sd ' '
+}
+
+# The newest of the service's packages, as 7.4.4-15850731. The rest of a version names the distribution.
+find_version() {
+    ask_packages '${db:Status-Abbrev}${Version}\n' 'ii %{VERSION}-%{RELEASE}\n' |
+        sed -nE 's/~/-/; s/^.[^nc].([0-9]+:)?([0-9]+(\.[0-9]+)*(-[0-9]+)?).*/\2/p' | sort -V | tail -n 1
+}
+
+find_installation() { # when the last of them was installed
+    local package
+    {
+        echo 0
+        for package in $PACKAGES; do stat -c %Z "/var/lib/dpkg/info/$package.list"; done
+        ask_packages '' '%{INSTALLTIME}\n'
+    } 2>/dev/null | sort -n | tail -n 1
+}
+
+ask_packages() { # in dpkg's format $1, or in rpm's $2
+    # shellcheck disable=SC2086 # one word each
+    if [ -e /var/lib/dpkg/status ]; then
+        [ -z "$1" ] || timeout "$TOOL_SECONDS" dpkg-query --show --showformat="$1" $PACKAGES
+    else
+        timeout "$TOOL_SECONDS" rpm --query --queryformat "$2" $PACKAGES | grep -v '^package '
+    fi 2>/dev/null
+}
+
+find_beginning() { # of the service's run; fails unless it runs
+    local shown
+    shown=$(TZ=UTC timeout "$TOOL_SECONDS" systemctl show --property=ActiveState,InactiveExitTimestamp "$SERVICE")
+    say "$shown" | grep -qx ActiveState=active && date -u -d "$(say "$shown" | sed -n 's/^InactiveExitTimestamp=//p')" +%s
+}
+
+# --- the database, as _cmha/cloudera/database.py reads it. Nothing else of a URL is kept: it may hold a password. ---
+
+describe_database() {
+    local settings url type servers name port
+    [ -f "$PROPERTIES" ] || return 0
+    settings=$(timeout 2 head -c 65536 "$PROPERTIES" | sed -E 's/\r$//; /^\s*[#!]/d' |
+        sed -E -e :more -e '/\\$/ { N; s/\\\n\s*//; b more' -e '}' -e 's/\\//g')
+    url=$(setting orm.hibernate.connection.url)
+    if [ -z "$url" ]; then
+        type=$(setting db.type) servers=$(setting db.host) name=$(setting db.name)
+    else
+        type=${url#jdbc:} type=${type%%:*} url=${url%%[?;]*} url=${url##*@} url=${url#*//}
+        servers=${url%%/*} name=${url#"$servers"} name=${name#/}
+    fi
+    case $(say "$type" | tr '[:upper:]' '[:lower:]') in
+        mysql | mariadb) type=mysql port=3306 ;;
+        postgresql) type=postgresql port=5432 ;;
+        oracle) type=oracle port=1521 name='' servers=$(list_oracle_servers "$servers") ;; # one has many names
+        *) return 0 ;;
+    esac
+    servers=$(say "${servers%%[?;&/]*}" | tr -d ' ' | tr ',[:upper:]' '\n[:lower:]' | sed -E "/:[0-9]+\$/! s/\$/:$port/")
+    if ! say "$servers" | grep -qvxE '([a-z0-9_.-]+|\[[0-9a-f:.]+\]):[0-9]+'; then
+        name=$(say "${name%%[?;&]*}" | grep -xE '[A-Za-z0-9_$-]+')
+        say "db-type=$type db-servers=$(say "$servers" | paste -sd ,)${name:+ db-name=$name}"
+    fi
+}
+
+setting() { # of settings; the last one counts
+    say "$settings" | sed -nE "s/\\s+\$//; s/^\\s*com\\.cloudera\\.cmf\\.$1(\\s*[=:]|\\s)\\s*//p" | tail -n 1
+}
+
+list_oracle_servers() { # of a descriptor, or of HOST:PORT:SID. A word alone is an alias.
+    case $1 in
+        \(*) say "$1" | tr -d ' ' | grep -oiE 'HOST=[^)]+\)\(PORT=[0-9]+' | sed -E 's/^.....//; s/\)\(.....(.+)/:\1/' | paste -sd , ;;
+        *) [ -n "$url" ] && [ "$1" = "${1#*:}" ] || say "$1" | sed -E 's/(:[0-9]+):.*/\1/' ;;
+    esac
+}
+
+resolve() { # prints the addresses and ports of the servers $1. Fails unless each has an address.
+    local server name
+    for server in $(say "$1" | tr , ' '); do
+        name=$(say "${server%:*}" | tr -d '[]')
+        timeout 2 getent ahosts "$name" | awk -v port="${server##*:}" '{ print $1, port } END { exit !NR }' || return
+    done
+}
+
+# --- the directories ---
+
+list_directories() {
+    say "$DIRECTORIES"
+    [ ! -x "$ROLES_AGENT" ] || timeout "$TOOL_SECONDS" "$ROLES_AGENT" directories
+}
+
+# Prints shared=, local= or empty=, and the path, the place, the inode and the time of change. Fails where the
+# directory doesn't answer.
+describe_directory() {
+    local path="$1" seen real kind place
+    [ -n "$path" ] || return
+    seen=$(timeout -s KILL 2 stat -L -c '%i %Z' "$path/" 2>&1) || case $seen in
+        *'No such file'*) seen='0 0' ;;
+        *) return 1 ;;
+    esac
+    real=$(timeout -s KILL 2 readlink -m "$path") || return
+    # shellcheck disable=SC2046,SC2086 # one word each
+    set -- $seen $(find_mount "$real")
+    kind=$3 place=$4
+    if [ "$kind" = disk ] && is_mounted_by_cluster "$real"; then
+        kind=own
+    fi
+    case $kind in
+        own) say "shared=$(encode "$path"),$(encode "$place"),$1,$2" ;;
+        unstable) say "shared=$(encode "$path"),$(encode "$place"),0,$2" ;;
+        disk) say "$(weigh "$path")=$(encode "$path"),$(encode "$NODE"),$1,$2" ;;
+        *) say "$(weigh "$path")=$(encode "$path"),$(encode "$NODE"),0,$2" ;; # clones of one image have the same inodes
+    esac
+} 2>/dev/null
+
+# Of the mount that holds the real path $1, as _cmha/cloudera/host_files.py judges it: own, if it is the directory's
+# or a file server's; unstable, if its inodes differ between hosts; or else system or disk. Then where that path is.
+find_mount() {
+    real=$1 awk '
+        {
+            point = $5
+            gsub(/\\040/, " ", point)
+            for (dash = 7; dash < NF && $dash != "-"; dash++);
+            holds = point == "/" || index(ENVIRON["real"] "/", point "/") == 1
+            if (!holds || $(dash + 1) == "autofs" || length(point) < length(top)) next
+            top = point; type = $(dash + 1); source = $(dash + 2) ($4 == "/" ? "" : $4)
+        }
+        END {
+            is_remote = top != "/" && type ~ /^(fuse\.)?(nfs4?|efs|cifs|smb3|ceph|gfs2|ocfs2|gpfs|lustre|glusterfs|beegfs|sshfs|virtiofs)$/
+            if (top == ENVIRON["real"] || is_remote) kind = type ~ /cifs|smb|sshfs|virtiofs/ ? "unstable" : "own"
+            else kind = top ~ /^\/(etc|home|opt|usr|usr\/local|var|var\/lib)?$/ ? "system" : "disk"
+            below = substr(ENVIRON["real"], length(top) + 1)
+            gsub(/ /, "\\040", below)
+            print kind, source below
+        }
+    ' /proc/self/mountinfo
+}
+
+# Whether a local directory has data, as in _cmha/cloudera/stores.py. Each host may have a copy of the agent's own.
+weigh() {
+    case $1 in /etc/cloudera-scm-agent | /var/lib/cloudera-scm-agent) echo empty && return ;; esac
+    if [ -n "$(timeout -s KILL 2 find "$1/" -xdev -name '.*' -prune -o -type f -size +0 -print -quit)" ]; then
+        echo local
+    else
+        echo empty
+    fi
+}
+
+# Status names the directories that it has found safe: a look may have systemd mount a disk that the peer has.
+may_look_into() {
+    [ "$only" = all ] || say "$only" | grep -qxF "$1"
+}
