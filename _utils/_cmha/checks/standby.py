@@ -209,7 +209,7 @@ def _judge(
     compare: bool = True,
 ) -> list[Finding]:
     in_use = roles.known(cast(roles.Facts, facts))  # none in preflight
-    layouts = (needs.get("layout") for each in facts.values() if (needs := each.get("needs")))
+    layouts = (own.get("layout") for each in facts.values() if (own := each.get("needs")))
     in_use.update(*(each["roles"] for each in layouts if each))
     needs = {
         name: needs_agent.without_unused_directories(own, in_use)
