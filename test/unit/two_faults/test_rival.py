@@ -27,7 +27,7 @@ def test_no_hour_is_worse_than_the_rivals_by_more_than_one_failed_move(
 
 def test_the_judge_notices_a_stop_by_hand_that_is_undone(formula, tmp_path):
     rules = shutil.copytree(formula / "cmha", tmp_path / "cmha") / "files/ocf-hold.sh"
-    rules.write_text(rules.read_text() + "is_held() { false; }\n")
+    rules.write_text(rules.read_text() + "is_held() { false; }\nmay_start() { :; }\n")
     story = rival.Story("agent", False, 0, Habits(20), Habits(20), stopped=rival.Span(100, 600))
     assert rival.play(story, tmp_path, tmp_path).undone > 400
 

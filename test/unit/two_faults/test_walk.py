@@ -7,7 +7,7 @@ import pytest
 from played.protection import Protection
 from played.walk import excuses, mishaps, played_ground, procedures, stories
 
-SEEDS = range(5000 if os.environ.get("CMHA_CASES") == "all" else 480)
+SEEDS = range(5000 if os.environ.get("CMHA_CASES") == "all" else 704)
 PARTS = 8
 
 
