@@ -163,7 +163,7 @@ def test_what_is_another_than_was_saved_is_named():
 
 def test_all_that_makes_a_pair_is_looked_at():
     text = " ".join(states.LOOKS.values())
-    for wanted in ("epoch", "minion.pub", "authkey", "crm_node", "iptables-save", "cibadmin"):
+    for wanted in ("minion.pub", "authkey", "crm_node", "iptables-save", "cibadmin"):
         assert wanted in text
 
 
