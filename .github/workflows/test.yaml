@@ -23,6 +23,7 @@ jobs:
         with:
           fetch-depth: 0  # tests read the earlier releases
           persist-credentials: false
+      - uses: actions/setup-python@v6  # the one in .python-version
       - uses: mamba-org/setup-micromamba@v2  # which installs actionlint for the linters
       - run: make test-quick
       - run: make dist
@@ -44,6 +45,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-python@v6  # the one in .python-version
       - uses: mamba-org/setup-micromamba@v2
       - name: make ${{ matrix.target }}, as root, since it boots hosts
         env:

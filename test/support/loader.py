@@ -16,10 +16,10 @@ _compile = importlib.machinery.SourceFileLoader.source_to_code
 _compiled = {}
 
 
-def _compile_once(loader, data, path, **options):
+def _compile_once(loader, data, path, *more, **options):
     key = bytes(data), os.path.basename(path)
     if key not in _compiled:
-        _compiled[key] = _compile(loader, data, path, **options)
+        _compiled[key] = _compile(loader, data, path, *more, **options)
     return _compiled[key]
 
 
