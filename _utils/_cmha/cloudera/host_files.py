@@ -9,7 +9,6 @@ import itertools
 import os
 import pwd
 import selectors
-import signal
 import stat
 import subprocess
 import time
@@ -17,7 +16,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from _cmha.cloudera.disks import Disks
-from _cmha.util import mounts, regular_file, x509
+from _cmha.util import mounts, programs, regular_file, x509
 from _cmha.util.deadline import call_within
 from _cmha.util.host_facts import Entry, File
 from _cmha.util.shortage import raise_if_shortage
@@ -194,14 +193,12 @@ class HostFiles:
     ) -> subprocess.CompletedProcess[bytes]:
         """A command that is late is killed. Raises OSError, also where the user is missing, or the command
         prints too much."""
-        with subprocess.Popen(
-            ["timeout", "--signal=KILL", str(seconds), *_become_user(), *command],
+        with programs.start(
+            programs.with_limit([*_become_user(), *command], seconds),
             cwd=self.root or "/",
             env=variables or {},
-            stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
-            start_new_session=True,
         ) as process:
             stdout, stderr = _read_output(process)
         return subprocess.CompletedProcess(process.args, process.returncode, stdout, stderr)
@@ -219,7 +216,7 @@ def _read_output(process: subprocess.Popen[bytes]) -> list[bytes]:
                 if not more:
                     pipes.unregister(pipe.fd)
                 if len(printed[pipe.fd]) > _MOST_PRINTED:
-                    os.killpg(process.pid, signal.SIGKILL)
+                    programs.kill(process)
                     raise OSError(f"the command has printed more than {_MOST_PRINTED} bytes")
     return list(printed.values())
 

@@ -20,7 +20,7 @@ from dataclasses import replace
 from typing import IO
 
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.util import mounts
+from _cmha.util import mounts, programs
 from _cmha.util.deadline import call_within
 
 # As in cmha/files/ocf-common.sh
@@ -47,13 +47,11 @@ class Try:
         # a daemon of FUSE would else end with the service that has mounted it
         scope = ["systemd-run", "--quiet", "--scope"] if _has_systemd(host) else []
         self._said = tempfile.TemporaryFile("w+", errors="replace")  # noqa: SIM115
-        self._process = subprocess.Popen(
-            ["timeout", "-s", "KILL", str(SECONDS), *scope, "mount", point],
-            stdin=subprocess.DEVNULL,
+        self._process = programs.start(
+            programs.with_limit([*scope, "mount", point], SECONDS),
             stdout=subprocess.DEVNULL,
             stderr=self._said,
             pass_fds=[lock.fileno()],
-            start_new_session=True,
         )
 
     @property
@@ -140,12 +138,7 @@ def has_failed_at_boot(host: HostFiles, point: str) -> bool:
         return False
     asked = "--property=LoadState,ActiveState,ActiveEnterTimestampMonotonic"
     with contextlib.suppress(OSError, subprocess.SubprocessError):
-        said = subprocess.check_output(
-            ["systemctl", "show", asked, point],
-            stderr=subprocess.DEVNULL,
-            text=True,
-            timeout=_ASK_SECONDS,
-        ).split()
+        said = programs.run(["systemctl", "show", asked, point], _ASK_SECONDS).stdout.split()
         is_untried = {"LoadState=loaded", "ActiveEnterTimestampMonotonic=0"} <= set(said)
         return is_untried and "ActiveState=activating" not in said
     return False
@@ -185,16 +178,10 @@ def _resolve(host: HostFiles, path: str, mounted: list[mounts.Mount]) -> str:
 
 def _has_files(host: HostFiles, directory: str, lock: IO[str]) -> bool:
     """What fstab doesn't name may be missing below it too, such as a mount unit."""
-    command = ["timeout", "-s", "KILL", str(_ASK_SECONDS), "ls", "-A", f"{host.root}{directory}/."]
+    command = programs.with_limit(["ls", "-A", f"{host.root}{directory}/."], _ASK_SECONDS)
     with contextlib.suppress(subprocess.SubprocessError):
-        return bool(
-            subprocess.check_output(
-                command,
-                stderr=subprocess.DEVNULL,
-                pass_fds=[lock.fileno()],
-                timeout=2 * _ASK_SECONDS,
-            )
-        )
+        done = programs.run(command, 2 * _ASK_SECONDS, pass_fds=[lock.fileno()])
+        return not done.returncode and bool(done.stdout)
     return False
 
 

@@ -9,6 +9,10 @@ import os
 import subprocess
 import textwrap
 
+from _cmha.util import programs
+
+_GPG_SECONDS = 60
+
 # Bytes, by major version: what its own corosync-keygen makes (corosync-keygen(8)), and 1.x and 2.x read
 _SIZES = {1: 128, 2: 128, 3: 256}
 
@@ -43,13 +47,9 @@ def _encrypted(text, recipient, gnupghome):
         command += ["--homedir", gnupghome]
     try:
         # the key goes by standard input: a command line is everybody's to read
-        done = subprocess.run(
-            [*command, "--recipient", recipient],
-            input=text,
-            capture_output=True,
-            text=True,
-            check=False,
-        )
+        done = programs.run([*command, "--recipient", recipient], _GPG_SECONDS, text)
+    except subprocess.TimeoutExpired:
+        raise ValueError(f"gpg didn't answer within {_GPG_SECONDS} s") from None
     except OSError as error:
         raise ValueError(f"gpg can't be run on this master: {error.strerror}") from None
     if done.returncode != 0:

@@ -66,13 +66,13 @@ def test_the_key_is_on_no_command_line(pure, monkeypatch):
     module, seen = pure("corosync.authkey"), []
     monkeypatch.setattr(module.os, "urandom", lambda size: b"\xff" * size)
 
-    def run(command, **options):
-        seen.append((command, options["input"]))
+    def run(command, _seconds, given):
+        seen.append((command, given))
         return subprocess.CompletedProcess(
             command, 0, stdout="-----BEGIN PGP MESSAGE-----\n", stderr=""
         )
 
-    monkeypatch.setattr(module.subprocess, "run", run)
+    monkeypatch.setattr(module.programs, "run", run)
     text = module.made(recipient="somebody", gnupghome="/keys")
     ((command, given),) = seen
     assert "////" in given

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
-import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -13,6 +11,7 @@ from typing import Any
 
 from _cmha.checks.heal_check import Survey
 from _cmha.cloudera import heal_note
+from _cmha.util import programs
 
 _LIBRARY = str(Path(__file__).resolve().parents[3])
 _PROGRAM = (
@@ -61,9 +60,7 @@ class Surveyor:
         self._path.unlink(missing_ok=True)
         words = (_LIBRARY, str(self._path), json.dumps(self._settings), json.dumps(question))
         self._question, self._began = question, heal_note.now()
-        self._process = subprocess.Popen(
-            [sys.executable, "-I", "-c", _PROGRAM, *words], start_new_session=True
-        )
+        self._process = programs.start([sys.executable, "-I", "-c", _PROGRAM, *words])
         with contextlib.suppress(subprocess.TimeoutExpired):
             self._process.wait(_WAIT_SECONDS)
 
@@ -79,4 +76,4 @@ class Surveyor:
 
     def _kill(self) -> None:
         if self._process is not None and self._is_running():
-            os.killpg(self._process.pid, signal.SIGKILL)
+            programs.kill(self._process)

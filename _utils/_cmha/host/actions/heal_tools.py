@@ -6,15 +6,14 @@ from __future__ import annotations
 import base64
 import contextlib
 import json
-import os
 import re
-import signal
 import subprocess
 import zlib
 from typing import Any
 
 from _cmha.cib import heal_constraint
 from _cmha.pacemaker import crm_mon
+from _cmha.util import programs
 
 # Private node attributes: they reach the peer, and neither the CIB nor the scheduler
 _MESSAGE, _SURVEY = "cmha-lacks-1", "cmha-survey-1"
@@ -86,20 +85,8 @@ def _update(name: str, value: str) -> None:
 
 
 def run(*command: str, check: bool = True) -> str:
-    """What a tool prints. One that is late is killed with all that it has started, as ``timeout(1)`` would
-    do at the cost of one more process. A tool that finds no cluster fails without ``check`` too."""
-    with subprocess.Popen(
-        command,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.DEVNULL,
-        text=True,
-        start_new_session=True,
-    ) as tool:
-        try:
-            printed = tool.communicate(timeout=_TOOL_SECONDS)[0]
-        except subprocess.TimeoutExpired:
-            os.killpg(tool.pid, signal.SIGKILL)
-            raise
+    """What a tool prints. A tool that finds no cluster fails without ``check`` too."""
+    tool = programs.run(command, _TOOL_SECONDS)
     if tool.returncode in NOT_CONNECTED or (check and tool.returncode):
         raise subprocess.CalledProcessError(tool.returncode, command[0])
-    return printed
+    return tool.stdout

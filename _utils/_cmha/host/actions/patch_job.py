@@ -18,7 +18,7 @@ from _cmha.host.actions import patch_survey
 from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded, cmha_daemons, start_guard, updates
 from _cmha.host.system.updates import Salt
-from _cmha.util import polling, state_returns, versioned_json
+from _cmha.util import polling, programs, state_returns, versioned_json
 
 # Not in /var/lib/cmha, which the state cmha.no_boot removes
 _RECORD = Path("/var/lib/cmha-patch.json")
@@ -44,10 +44,8 @@ def start(salt: Salt, order: dict[str, Any], command: list[str]) -> None:
         _save({**order, "before": before, "owed": owed, "boot_id": _boot_id(), "error": _NO_RESULT})
         # a scope, since needrestart would restart a service
         scope = ["systemd-run", "--scope"] if _UNITS.is_dir() else []
-        quiet: dict[str, Any] = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
-        subprocess.Popen(
-            [*scope, *command], pass_fds=[lock.fileno()], start_new_session=True, **quiet
-        )
+        quiet = dict.fromkeys(("stdout", "stderr"), subprocess.DEVNULL)
+        programs.start([*scope, *command], pass_fds=[lock.fileno()], **quiet)
 
 
 def work(salt: Salt, family: str) -> None:

@@ -14,6 +14,7 @@ from functools import partial
 from _cmha.cloudera.host_files import find_user
 from _cmha.host.cloudera import inventory_firewall as firewall
 from _cmha.host.cloudera.inventory_files import PATTERNS, Files, Item
+from _cmha.util import programs
 from _cmha.util.deadline import call_all_within
 
 Items = dict[str, Item]
@@ -53,7 +54,7 @@ def take(
 
 
 def _list_items(files: Files, kind: str, before: Items, noted: Collection[str]) -> Items | None:
-    with contextlib.suppress(OSError, subprocess.CalledProcessError):
+    with contextlib.suppress(OSError, subprocess.SubprocessError):
         if kind == "packages":
             return _packages(files, before)
         if kind == "kernel":
@@ -69,8 +70,9 @@ def _run(*command: str) -> str:
     path = shutil.which(command[0], path=f"{os.environ.get('PATH', os.defpath)}:/usr/sbin:/sbin")
     if not path:
         return ""
-    words = ["timeout", "--kill-after=1", str(_TOOL_SECONDS), path, *command[1:]]
-    return subprocess.run(words, capture_output=True, check=True, errors="replace").stdout
+    done = programs.run([path, *command[1:]], _TOOL_SECONDS)
+    done.check_returncode()
+    return done.stdout
 
 
 def _packages(files: Files, before: Items) -> Items:
