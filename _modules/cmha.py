@@ -16,7 +16,6 @@ try:
 
     _cmha.refresh()
 
-    from _cmha.corosync import conf as corosync_conf
     from _cmha.host.configuration import formula_map, one_server_map
     from _cmha.host.system import cmha_bounded
 
@@ -193,18 +192,6 @@ def data(value, sort_keys=False):
         width=2147483647,
         sort_keys=sort_keys,
     )
-
-
-def shows_secret(text):
-    """
-    Return whether a corosync.conf contains a secret that a diff would show. For state files.
-
-    text
-        Its content.
-
-    CLI Example: none; the text may hold a secret.
-    """
-    return corosync_conf.shows_key(text)
 
 
 def _refuse_ssh():

@@ -13,49 +13,6 @@ def __init__(_opts):
     globals()["__virtual_aliases__"] = namesakes.claim_alias("corosync")
 
 
-def pending(text=None, key=None, at_rest=False):
-    """
-    List the settings in which the running Corosync differs from corosync.conf and the key file. They take
-    effect only after a reload or a restart.
-
-    text
-        Content of a corosync.conf; by default, the file on this host is used.
-    key
-        SHA-256 of a key, in hexadecimal; by default, the file on this host is used.
-    at_rest
-        If Corosync isn't running, compare with the files on this host instead.
-
-    Returns a mapping: ``changes`` (``{key: {'old': …, 'new': …}}``, keys as in cmap_keys(7);
-    ``totem.authkey`` stands for the key, which isn't shown) and ``way`` (the kind of reload or restart that
-    the changes need). If Corosync isn't running, nothing is pending, because its next start applies all
-    changes.
-
-    CLI Example: ``salt cms1 cmha_corosync.pending``
-    """
-    return cmha_corosync.pending(text, key, at_rest)
-
-
-def shows_key():
-    """
-    Return whether this host's corosync.conf contains Corosync's authentication key.
-
-    CLI Example: ``salt cms1 cmha_corosync.shows_key``
-    """
-    return cmha_corosync.shows_key()
-
-
-def reload():
-    """
-    Make Corosync reload corosync.conf on every host of the cluster, and wait until this host has applied all
-    settings that can change at run time.
-
-    Returns what is still pending, as ``pending`` does. Raises CommandExecutionError when Corosync refuses.
-
-    CLI Example: ``salt cms1 cmha_corosync.reload``
-    """
-    return cmha_corosync.reload()
-
-
 def stop(force=False):
     """
     Stop Pacemaker and Corosync on this host, and leave their resources running.

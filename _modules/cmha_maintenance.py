@@ -21,35 +21,3 @@ def status():
     CLI Example: ``salt cms1 cmha_maintenance.status``
     """
     return cmha_maintenance.status()
-
-
-def enter():
-    """
-    Put the cluster in maintenance mode, mark that as cmha's, and wait until the cluster is idle.
-
-    Changes nothing if the cluster is already in maintenance mode, whether an administrator or an interrupted
-    run of cmha turned it on.
-
-    Returns the resulting status, see ``status``. Raises CommandExecutionError.
-
-    CLI Example: ``salt cms1 cmha_maintenance.enter``
-    """
-    return cmha_maintenance.enter()
-
-
-def leave():
-    """
-    Leave maintenance mode if cmha turned it on. Returns the changes to the configuration.
-
-    CLI Example: none; ``salt-run cmha.recover`` calls it.
-    """
-    return cmha_maintenance.leave()
-
-
-def ends(resource):
-    """
-    List the actions with which Pacemaker would interrupt a resource after ``leave``.
-
-    CLI Example: ``salt cms1 cmha_maintenance.ends cloudera-scm-server``
-    """
-    return cmha_maintenance.ends(resource)

@@ -14,70 +14,6 @@ def __init__(_opts):
     namesakes.yield_without_pillar("crm")  # salt-shaptools has a crm.status, too
 
 
-def version():
-    """
-    The version of the installed Pacemaker, as text, or ``None`` when it isn't installed or doesn't say.
-
-    CLI Example: ``salt '*' crm.version``
-    """
-    return crm.version()
-
-
-def feature_set():
-    """
-    The feature set of the installed Pacemaker, such as ``3.16.1``, which determines whether a node may join a
-    cluster. ``None`` if Pacemaker isn't installed or doesn't report one.
-
-    CLI Example: ``salt '*' crm.feature_set``
-    """
-    return crm.feature_set()
-
-
-def running():
-    """
-    Whether a live cluster runs on this host, that is, whether its CIB manager answers.
-
-    Raises ``CommandExecutionError`` if the CIB manager is running but doesn't answer in time.
-
-    CLI Example: ``salt '*' crm.running``
-    """
-    return crm.running()
-
-
-def node():
-    """
-    Return this host's node name in Pacemaker.
-
-    Raises ``CommandExecutionError`` when no cluster runs here.
-
-    CLI Example: ``salt '*' crm.node``
-    """
-    return crm.node()
-
-
-def agent(resource):
-    """
-    The agent of a resource, such as ``lsb:cloudera-scm-server``, or ``None`` when there is no such resource.
-
-    resource
-        Id of a primitive.
-
-    CLI Example: ``salt 'cms1*' crm.agent cloudera-scm-server``
-    """
-    return crm.agent(resource)
-
-
-def query():
-    """
-    Return the CIB as XML text. If the cluster is stopped, this is the copy on disk; if there is none, an
-    empty CIB. Secrets and parameter digests are masked, because the result is stored in the master's job
-    cache.
-
-    CLI Example: ``salt 'cms1*' crm.query``
-    """
-    return crm.query()
-
-
 def status(file=None):
     """
     Status of the cluster as data: DC, quorum, nodes, resources and failures.
@@ -90,24 +26,6 @@ def status(file=None):
     CLI Example: ``salt 'cms1*' crm.status``
     """
     return crm.status(file)
-
-
-def started(resource, seen=None):
-    """
-    List of the nodes on which a resource has started, sorted by name. A resource that is still starting, or
-    is stopping, doesn't count.
-
-    resource
-        Id of a primitive. One inside a group or clone counts too.
-    seen
-        A result of ``crm.status``; by default the status is read again.
-
-    Raises ``CommandExecutionError`` when the cluster has no such resource, or no cluster runs on
-    this host.
-
-    CLI Example: ``salt 'cms1*' crm.started cloudera-scm-server``
-    """
-    return crm.started(resource, seen)
 
 
 def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):

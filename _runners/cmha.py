@@ -9,6 +9,7 @@ docs/commands.md.
 A command's docstring is its help for administrators. ``master/command_help.py`` adds the common arguments.
 """
 
+import contextlib
 import difflib
 import inspect
 import logging
@@ -16,6 +17,16 @@ import logging
 import _cmha
 
 _cmha.refresh()
+
+from _cmha.util import release
+
+# Salt syncs this file and the library by two commands, and shows this as the reason why cmha isn't available
+_RELEASE = "202701-4"
+if release.VERSION != _RELEASE:
+    raise ImportError(
+        f"this master has cmha's runner of {_RELEASE} and its library of {release.VERSION}; "
+        "run salt-run saltutil.sync_all"
+    )
 
 from _cmha.actions import adopt as cmha_adopt
 from _cmha.actions import clean as cmha_clean
@@ -34,12 +45,12 @@ from _cmha.actions import restart as cmha_restart
 from _cmha.actions import status as cmha_status
 from _cmha.corosync import authkey as cmha_key
 from _cmha.master import arguments as cmha_typed
-from _cmha.master import caller, command_help, fileserver, terminal
+from _cmha.master import caller, command_help, fileserver, gate, terminal
 from _cmha.master import lookup as cmha_known
 from _cmha.master import site_cache as cmha_memory
 from _cmha.pillar import selection as cmha_only
 from _cmha.pillar import site_list as cmha_sites
-from _cmha.util import advised, printable, release, salt_internals
+from _cmha.util import advised, printable, salt_internals
 from _cmha.util.advised import Advised
 from _cmha.util.findings import ERROR, Finding, lines, summarize
 
@@ -58,6 +69,9 @@ _LOOKS = {
     "report": 1,
     "history": 1,
 }
+
+# What monitoring may call every minute. It changes nothing on a host, not even its modules.
+_SYNC_NOTHING = ("sites", "status", "metrics", "report", "history")
 
 # What each word for a patch's reboot means
 _REBOOTS = {
@@ -161,7 +175,8 @@ def _with_exit_code(report):
 def _run(function, arguments):
     name = function.__name__
     try:
-        with terminal.keep_stdout_clear(__opts__, name):
+        may_sync = contextlib.nullcontext() if name in _SYNC_NOTHING else gate.opened()
+        with may_sync, terminal.keep_stdout_clear(__opts__, name):
             return function(**arguments)
     except BaseException as error:
         if name in _LOOKS and cmha_fit.is_interrupted(error):

@@ -10,11 +10,12 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.actions import orchestrate as cmha_orchestration
-from _cmha.master import caller
+from _cmha.master import caller, gate
 from _cmha.screens.orchestrated_pair import NOT_BEGUN
 
 # Where this run keeps what was done at sites side by side
 _DONE = "cmha_at_sites"
+_GATE = "cmha_gate"
 
 
 def __virtual__():
@@ -50,7 +51,8 @@ def at_sites(name, sites, batch=None, fail_fast=None, canary=None, refused=(), f
             - canary: east
     """
     sites = json.loads(sites) if isinstance(sites, str) else sites
-    done = cmha_orchestration.at_sites(_opts(), sites, batch, fail_fast, canary, refused)
+    with _open_gate():
+        done = cmha_orchestration.at_sites(_opts(), sites, batch, fail_fast, canary, refused)
     __context__[_DONE] = done.pop("steps")
     return _with_findings({"name": name, "changes": {}, **done}, findings)
 
@@ -225,7 +227,13 @@ def _with_findings(ret, findings):
 
 def _do(function, name, arguments):
     step_ = {"name": name, "function": function, "arguments": arguments}
-    return cmha_orchestration.do(_opts(), step_)
+    with _open_gate():
+        return cmha_orchestration.do(_opts(), step_)
+
+
+def _open_gate():
+    """One gate for all steps of a run."""
+    return gate.opened(__context__.setdefault(_GATE, gate.Gate()))
 
 
 def _opts():

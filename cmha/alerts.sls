@@ -3,7 +3,7 @@
 # configuration (pacemaker:alerts:cmha); here is what it calls on each host, and what that leads to.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% else %}
 
 include:

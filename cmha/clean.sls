@@ -4,7 +4,7 @@
 # on the host that keeps it (pillar cmha_clean:keep), and on no other.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha_pause.is_saved' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% else %}
 
 include:
@@ -83,7 +83,7 @@ cmha no {{ daemon }} at boot:
     - require_in:
       - sls: cmha.no_boot
 {% endfor %}
-{% set mounts = salt['cmha_needs.mounts'](cmha) %}
+{% set mounts = salt['cmha_host.ask']('cmha_needs.mounts', cmha) %}
 {% if mounts %}
 # Without its mount, a directory is empty and local, and the service would start on it.
 cmha {{ cmha.service }} needs its mounts:

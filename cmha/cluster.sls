@@ -3,10 +3,10 @@
 # host of the pair. It reaches the other by itself.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% else %}
 
-{% set refusal = salt['cmha_takeover.refusal'](cmha) %}
+{% set refusal = salt['cmha_host.ask']('cmha_takeover.refusal', cmha) %}
 {% if refusal %}
 # For who applies this file by itself. A test run goes on, to show the changes.
 cmha cluster is refused:

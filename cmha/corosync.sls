@@ -8,7 +8,7 @@ include:
 {% if cmha.get('gets_key') %}
   - cmha.shared_key
 {% endif %}
-{% set refusal = salt['cmha_takeover.refusal'](cmha) %}
+{% set refusal = salt['cmha_host.ask']('cmha_takeover.refusal', cmha) %}
 {% if refusal %}
 # For who applies this file by itself. A test run goes on, to show the changes.
 cmha corosync.conf is refused:
@@ -87,7 +87,7 @@ cmha corosync has no key:
         {{ cmha.orchestrate }}. Without a master, set cmha:corosync:authkey in pillar; see
         docs/salt-setups.md.
 {% endif %}
-{% set contents = salt['cmha_conf.text'](cmha) %}
+{% set contents = salt['cmha_host.ask']('cmha_conf.text', cmha) %}
 cmha corosync.conf:
   file.managed:
     - name: /etc/corosync/corosync.conf
@@ -99,18 +99,18 @@ cmha corosync.conf:
 {% if cmha.conf_check %}
     - check_cmd: {{ data(cmha.conf_check) }}
 {% endif %}
-{% if salt['cmha_corosync.shows_key']() %}
+{% if salt['cmha_host.ask']('cmha_corosync.shows_key') %}
 # The file that is there has a secret in it, which no diff may show and no copy may keep.
     - show_changes: false
 {% else %}
     - backup: minion
-{% if salt['cmha.shows_secret'](contents) %}
+{% if salt['cmha_host.ask']('cmha_conf.shows_key', contents) %}
     - show_changes: false
 {% endif %}
 {% endif %}
     - require:
       - sls: cmha.packages
-{% if salt['cmha_conf.in_use']() %}
+{% if salt['cmha_host.ask']('cmha_conf.in_use') %}
 cmha corosync.conf waits for the next start:
   test.show_notification:
     - text: >-

@@ -2,7 +2,7 @@
 # Guide, "Firewall configuration": UDP 5404 and 5405, in and out.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% else %}
 
 include:

@@ -8,9 +8,9 @@ cmha by salt-ssh:
   salt_ssh.applied:
     - name: cmha
     - files: salt://cmha
-{% elif 'cmha_pause.is_saved' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% elif cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
-{% set course = salt['cmha_highstate.course'](cmha) %}
+{% set course = salt['cmha_host.ask']('cmha_highstate.course', cmha) %}
 {% if course.hangs is defined %}
 
 # Its first state says so, too, and fails; those that depend on it aren't begun.

@@ -9,5 +9,5 @@ include:
 {% if cmha.get('gets_key') %}
   - cmha.shared_key
 {% endif %}
-  - {{ data(salt['cmha_highstate.corosync_files'](cmha)) }}
+  - {{ data(salt['cmha_host.ask']('cmha_highstate.corosync_files', cmha)) }}
 {% endif %}

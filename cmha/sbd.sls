@@ -3,7 +3,7 @@
 # stops with Corosync, so nothing here starts it, and a cluster that runs gets it at its next start.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif cmha.fencing.sbd and 'sbd_files' not in cmha %}{% include 'cmha/outdated.jinja' %}
+{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% else %}
 {% set sbd, agent = cmha.fencing.sbd, cmha.pacemaker.primitives[cmha.resource].agent %}
 
@@ -11,7 +11,7 @@ include:
   - cmha.packages
 {% if sbd %}
 {# With the old corosync.conf, a host that boots would be reset when its peer is lost. cmha.start does the rest. #}
-{% set waits = salt['cmha_highstate.corosync_files'](cmha) != 'cmha.corosync' %}
+{% set waits = salt['cmha_host.ask']('cmha_highstate.corosync_files', cmha) != 'cmha.corosync' %}
 
 # First of all: where SBD can't run, its package alone would keep Corosync from starting.
 cmha SBD can run here:

@@ -29,7 +29,7 @@ cmha ocf server agent:
         further_directories: {{ data(cmha.shared_directories) }}
 {% endif %}
         port: {{ data(cmha.port) }}
-        agent_port: {{ data(salt['cmha_page.agent_port'](cmha.port)) }}
+        agent_port: {{ data(salt['cmha_host.ask']('cmha_page.agent_port', cmha.port)) }}
     - user: root
     - group: root
     - mode: '0755'

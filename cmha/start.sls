@@ -4,7 +4,7 @@
 # at the same time, since each waits for the other.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% else %}
 {# Both are certain to suit corosync.conf only now #}
 {% set sbd = 'cmha.sbd' if cmha.fencing.sbd else 'cmha.no_sbd' if cmha.get('sbd_can_go') else none %}

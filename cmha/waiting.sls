@@ -4,8 +4,8 @@
 # A new host also waits for its key.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
-{% set keys = salt['cmha_highstate.for_orchestration'](cmha) %}
-{% set refusal = salt['cmha_takeover.refusal'](cmha) %}
+{% set keys = salt['cmha_host.ask']('cmha_highstate.for_orchestration', cmha) %}
+{% set refusal = salt['cmha_host.ask']('cmha_takeover.refusal', cmha) %}
 
 cmha corosync.conf waits for the orchestration:
   test.show_notification:

@@ -1,8 +1,8 @@
 """
 cmha's library. It is private: only the formula's own modules, states, runner and beacons import it.
 
-A folder imports only from those below it: actions, screens, reports, master or host, checks, pillar,
-cloudera, fencing, corosync, cib, pacemaker, util.
+A folder imports only from those below it: actions, screens, reports, master or host, questions, checks,
+pillar, cloudera, fencing, corosync, cib, pacemaker, util.
 
 After a sync Salt executes its own modules anew, but Python keeps a package that it has imported. So each of
 Salt's modules calls ``refresh`` before it imports from here, and this file imports none of its parts.

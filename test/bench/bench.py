@@ -96,7 +96,7 @@ class Workshop:
             grains={"id": "cms1", "kernel": "Linux", "os_family": "Debian", "os": "Debian"},
         )
         modules = salt.loader.minion_mods(opts, utils=salt.loader.utils(opts))
-        modules["crm.version"]()  # loads what is loaded once
+        modules["cmha_host.ask"]("crm.version")  # loads what is loaded once
         return modules
 
 

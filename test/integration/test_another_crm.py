@@ -29,12 +29,12 @@ def test_on_a_host_of_a_site_cmhas_own_functions_count(modules_with, first):
     """Whichever was loaded first; and the other formula's own are there, too."""
     modules = modules_with({"cmha": {"site": "east"}})
     assert modules[first]
-    assert "crm.feature_set" in modules
+    assert "crm.export" in modules
     assert "crm.cluster_status" in modules
     assert modules["crm.status"].__module__.endswith(".crm")
 
 
-@pytest.mark.parametrize("first", ["crm.status", "crm.cluster_status", "crm.feature_set"])
+@pytest.mark.parametrize("first", ["crm.status", "crm.cluster_status", "crm.export"])
 def test_on_another_host_the_other_formulas_functions_count(modules_with, first):
     modules = modules_with({"cluster": {"name": "hana"}})
     assert modules[first]

@@ -404,7 +404,7 @@ CIRCLE = cib().replace("</resources>", "".join(
 def foreseen(library, salt_modules):
     return lambda: [
         library("crm_forecast.survival", "cm"),
-        salt_modules["crm_forecast.after_move"]("cm", "cms2"),
+        salt_modules["cmha_host.ask"]("crm_forecast.after_move", "cm", "cms2"),
     ]
 
 
@@ -458,7 +458,7 @@ def test_nothing_was_touched(survival, cib_file):
 def test_where_it_is_after_a_move(began_with, salt_modules, cib_file, declared, where):
     began_with(cib(), declared)
     before = cib_file.text()
-    assert salt_modules["crm_forecast.after_move"]("cm", "cms2") == where
+    assert salt_modules["cmha_host.ask"]("crm_forecast.after_move", "cm", "cms2") == where
     assert cib_file.text() == before
 
 
@@ -647,7 +647,9 @@ def test_an_older_pacemaker_does_not_wait_for_a_slow_watchdog(load_file, pure, v
 
 def test_a_cluster_without_fencing_fences_nobody(cib_file, salt_modules):
     cib_file.path.write_text(cib())
-    assert salt_modules["crm_forecast.unfenced"]("cms1") == ["fencing is off (stonith-enabled)"]
+    assert salt_modules["cmha_host.ask"]("crm_forecast.unfenced", "cms1") == [
+        "fencing is off (stonith-enabled)"
+    ]
 
 
 def test_a_level_needs_all_of_its_devices_to_answer(unfenced):
@@ -1212,7 +1214,10 @@ def test_where_it_is_when_a_node_is_there_again(  # noqa: PLR0917
 ):
     began_with(text, *declared)
     before = cib_file.text()
-    assert salt_modules["crm_forecast.after_return"]("cm", "cms2", cleared=cleared) == where
+    assert (
+        salt_modules["cmha_host.ask"]("crm_forecast.after_return", "cm", "cms2", cleared=cleared)
+        == where
+    )
     assert cib_file.text() == before
 
 

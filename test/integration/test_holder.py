@@ -98,7 +98,7 @@ def test_the_masters_holder_stays_only_where_pacemaker_has_none(
 ):
     if not is_running:
         forget_service(started)
-    salt_modules["cmha_pause.begin"](holder.put(MARK, "cms1"))
+    salt_modules["cmha_host.ask"]("cmha_pause.begin", holder.put(MARK, "cms1"))
     assert holder.find_mark(started.text()).value == f"{MARK}&holder={expected}"
 
 
@@ -106,9 +106,9 @@ def test_an_orchestration_adds_the_holder_to_the_mark_of_an_earlier_release(star
     for name, value in {"maintenance-mode": "true", "cmha-maintenance": "was-no"}.items():
         started.run("crm_attribute", "--name", name, "--update", value)
     assert holder.find_mark(started.text()).holder is None
-    salt_modules["cmha_maintenance.enter"]()
+    salt_modules["cmha_host.ask"]("cmha_maintenance.enter")
     assert holder.find_mark(started.text()).holder == "cms2"
-    salt_modules["cmha_maintenance.leave"]()
+    salt_modules["cmha_host.ask"]("cmha_maintenance.leave")
     assert started.run("crm_attribute", "--name", "maintenance-mode", "--quiet").strip() == "no"
 
 

@@ -19,11 +19,8 @@ start().cmd("saltutil.sync_all")
 minion, pillar = start(), {"cmha": json.loads(sys.argv[2])}
 print(json.dumps({sls: minion.cmd("state.show_sls", sls, pillar=pillar) for sls in sys.argv[3:]}))
 """
-# Those that the manual has a person apply, and two steps of the orchestration
-FILES = [
-    *("cmha", "cmha.clean", "cmha.cluster", "cmha.start", "cmha.alerts", "cmha.firewall"),
-    *("cmha.managed", "cmha.verify"),
-]
+# Those that the manual has a person apply
+FILES = ["cmha", "cmha.clean", "cmha.cluster", "cmha.start", "cmha.alerts", "cmha.firewall"]
 
 
 @pytest.fixture
@@ -53,30 +50,14 @@ grains: {{os: Debian, os_family: Debian, osmajorrelease: 12, init: systemd}}
     return render
 
 
-@pytest.mark.parametrize("host", ["cms1", "mgmt1"])
-def test_the_modules_of_the_last_release_render_todays_state_files(render, host):
-    faults = {
-        sls: states
-        for sls, states in render(releases.LAST, host, FILES[2:]).items()
-        if not isinstance(states, dict) or "cmha pillar" in states
-    }
-    assert not faults, "a state file may use only what that release's mapping has, or a default"
-
-
-def test_a_host_of_the_last_release_is_told_to_sync_before_it_changes_its_start_guard(render):
-    """Its mapping lacks what today's guard needs, and today's resource agents would ask the old one."""
-    for states in render(releases.LAST, "cms1", FILES[:2]).values():
-        assert (len(states), "salt cms1 saltutil.sync_all" in str(states)) == (1, True)
-
-
 def test_a_host_of_the_last_release_is_told_to_sync_before_it_changes_sbd(render):
     site = {**SITE, "fencing": {"sbd": {"SBD_DEVICE": "/dev/disk/by-id/shared"}}}
     states = render(releases.LAST, "cms1", ["cmha.sbd"], site)["cmha.sbd"]
     assert "salt cms1 saltutil.sync_all" in str(states)
 
 
-@pytest.mark.parametrize("release", ["067bcce", "f5937e2a"])
+@pytest.mark.parametrize("release", ["067bcce", "f5937e2a", releases.LAST])
 def test_a_host_with_older_modules_is_told_to_sync(render, release):
-    for sls, states in render(release, "cms1", FILES[:6]).items():
+    for sls, states in render(release, "cms1", FILES).items():
         assert len(states) == 1, sls
         assert "salt cms1 saltutil.sync_all" in str(states), (sls, states)

@@ -47,7 +47,9 @@ def actions(effects):
 def test_a_restart_is_foreseen_in_its_place(library, started, salt_modules):
     before = started.text()
     assert library("crm_scheduler.effects", before) == []
-    assert actions(salt_modules["cmha_restart.effects"]("cm")) == [("Restart", "cm", "cms2")]
+    assert actions(salt_modules["cmha_host.ask"]("cmha_restart.effects", "cm")) == [
+        ("Restart", "cm", "cms2")
+    ]
     assert started.text() == before
 
 
@@ -58,7 +60,7 @@ def test_what_a_restart_writes_makes_pacemaker_restart(library, started, salt_mo
 
     foreseen = []
     replaced("crm.settled", pacemaker_acts)
-    assert salt_modules["cmha_restart.restart"]("cm") is True
+    assert salt_modules["cmha_host.ask"]("cmha_restart.restart", "cm") is True
     assert actions(foreseen) == [("Restart", "cm", "cms2")]
 
 
@@ -66,8 +68,8 @@ def test_a_pause_comes_and_goes(started, salt_modules, replaced):
     replaced("crm_resource.wait", lambda seconds: True)
     pause = {"by": "ann", "since": "2026-11-24T12:00:00Z", "reason": "'\"\n<&> $(id) " + "ä" * 9000}
     started.run("crm_attribute", "--name", "cmha-maintenance", "--update", "was-unset")
-    salt_modules["cmha_pause.begin"](pause_mark.encode(**pause))
-    assert pause_mark.in_force(salt_modules["crm.query"]()) == pause
-    assert salt_modules["cmha_pause.end"]() is True
+    salt_modules["cmha_host.ask"]("cmha_pause.begin", pause_mark.encode(**pause))
+    assert pause_mark.in_force(salt_modules["cmha_host.ask"]("crm.query")) == pause
+    assert salt_modules["cmha_host.ask"]("cmha_pause.end") is True
     assert "maintenance" not in started.text() and "cmha-pause" not in started.text()
-    assert salt_modules["cmha_pause.end"]() is False
+    assert salt_modules["cmha_host.ask"]("cmha_pause.end") is False

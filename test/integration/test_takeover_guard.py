@@ -15,7 +15,7 @@ REFUSES = '\n\ndef refusal(cmha):\n    return "pillar is silent"\n'
 @pytest.fixture(scope="module")
 def minion(tmp_path_factory):
     formula = served.copy_to(tmp_path_factory.mktemp("file_root"))
-    with (formula / "_modules/cmha_takeover.py").open("a") as module:
+    with (formula / "_utils/_cmha/host/answers/cmha_takeover.py").open("a") as module:
         module.write(REFUSES)
     root = tmp_path_factory.mktemp("minion")
     config = root / "minion"

@@ -84,6 +84,7 @@ class Host:
             "crm.started": [],
             "crm.status": GOOD,
             "crm.version": "2.1.5",
+            "crm.export": {},
             "crm.feature_set": "3.16.1",
             "cib_disk.outdated": [],
             "crm_agents.misunderstood": [],
@@ -202,7 +203,7 @@ def there(formula):
 @pytest.fixture
 def host(load_file, host_file, there, monkeypatch):
     """The module cmha_host on cms1."""
-    utils = {"util.code_digest.synced": lambda directory: f"code of {directory}"}
+    utils = {}
     grains = {
         "id": "cms1",
         "os": "Debian",

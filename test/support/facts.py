@@ -76,7 +76,6 @@ _ANSWERS = {
     "cmha_host.fitness": {
         "pillar": "0f",
         "time": 1_000_000.0,
-        "code": "0e",
         "nodename": "cms1",
         "platform": "Debian 12",
         "treated_as": None,
@@ -272,6 +271,7 @@ _ANSWERS = {
         "ends": {"boot": None, "cluster": None},
         "service": "stopped",
     },
+    "cmha_host.code": "0e",
     "cmha_move.move": {
         "away": 2.5,
         "seen_by": "the page on port 7180",

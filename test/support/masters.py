@@ -51,7 +51,6 @@ class FakeMaster(Master):
         super().__init__({})
         self.answers = answers
         self.asked, self.actions, self.steps = [], [], []
-        self.synced = []  # the hosts of each sync, and the actions before it
 
     def __call__(self, opts, patience=None, longest=None):
         return self
@@ -68,10 +67,6 @@ class FakeMaster(Master):
 
     def need_rest(self, hosts):
         self.asked.append(("state.running", *hosts))
-
-    def sync(self, hosts):
-        self.synced.append((list(hosts), list(self.actions)))
-        return []
 
     def apply(self, hosts, *sls, **options):
         self._note(" ".join(sls), hosts, (), options)

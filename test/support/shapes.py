@@ -1,6 +1,7 @@
 """Compares answers with their declared shapes, more strictly than the master does."""
 
-from _cmha.master.answers import SHAPES, TIME, EachOf, Lately, Text
+from _cmha.master.answers import SHAPES
+from _cmha.questions.shapes import TIME, EachOf, Lately, Text
 
 NEEDS = SHAPES["cmha_host.health"]["needs"][0]
 

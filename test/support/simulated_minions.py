@@ -97,6 +97,9 @@ class Host:
     def _cmha_host_packets(self, _):
         return facts.answer("cmha_host.packets")
 
+    def _cmha_host_code(self, _):
+        return self.code
+
     def _cmha_host_digest(self, _):
         return self.digest
 
@@ -106,7 +109,6 @@ class Host:
         return facts.answer(
             "cmha_host.fitness",
             pillar=self.digest,
-            code=self.code,
             time=time.time(),
             nodename=here["name"],
             addresses=["127.0.0.1", here["address"]],
@@ -169,6 +171,13 @@ class Host:
         }  # fmt: skip
 
 
+def _read_question(load):
+    """The function of a job, or its question at the door; and the arguments that have no name."""
+    arguments = [each for each in load["arg"] if not isinstance(each, dict)]
+    is_at_door = load["fun"] == "cmha_host.ask"
+    return (arguments[0], arguments[1:]) if is_at_door else (load["fun"], arguments)
+
+
 class Minions:
     """All of them, signed in at the master."""
 
@@ -201,17 +210,17 @@ class Minions:
         faults = json.loads(self.faults.read_text())
         each_takes = [self._answer_later(host, load, faults.get(host.name)) for host in meant]
         if meant and load["fun"] != "saltutil.find_job":
-            print(json.dumps([load["fun"], len(meant), max(each_takes)]), flush=True)
+            function, _ = _read_question(load)
+            print(json.dumps([function, len(meant), max(each_takes)]), flush=True)
         done = asyncio.Future()  # Salt 3008 waits for it, 3006 doesn't
         done.set_result(None)
         return done
 
     def _answer_later(self, host, load, fault):
         """The seconds that it takes. ``fault``: see ``many_sites.Master.befall``."""
-        function, mine = load["fun"], (host.name, load["jid"])
+        (function, arguments), mine = _read_question(load), (host.name, load["jid"])
         if fault == "off" or (fault and function != "saltutil.find_job"):
             return 0
-        arguments = [each for each in load["arg"] if not isinstance(each, dict)]
         if function == "saltutil.find_job":
             at_it = fault == "hanging" or (host.name, arguments[0]) in self.under_way
             seconds, value = 0, {"jid": arguments[0]} if at_it else {}
@@ -219,7 +228,7 @@ class Minions:
             seconds, value = host.answer(function, arguments)
             self.under_way.add(mine)
         ret = {
-            "cmd": "_return", "id": host.name, "jid": load["jid"], "fun": function, "success": True,
+            "cmd": "_return", "id": host.name, "jid": load["jid"], "fun": load["fun"], "success": True,
             "fun_args": load["arg"], "return": value, "retcode": 0,
         }  # fmt: skip
 

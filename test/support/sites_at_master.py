@@ -11,6 +11,7 @@ import salt.utils.yaml
 from pillars import SITE, site_like
 
 from _cmha.pillar import site as cmha_site
+from _cmha.questions.table import DOOR, OTHER_CODE
 
 TIMEOUTS = {"timeout", "gather_job_timeout"}
 
@@ -23,10 +24,12 @@ class Hosts:
         self.answering, self.returners = answering, {}
         self.functions = {
             "test.ping": lambda _: True,
+            "cmha_host.code": lambda _: "any",
             "cmha_look.everything": self._everything,
             **functions,
         }
         self.asked, self.environments = [], []
+        self.with_other_code = set()
 
     def __enter__(self):
         return self
@@ -38,11 +41,15 @@ class Hosts:
         """The answers as they come; those of a sync nobody reads."""
         assert seconds.keys() <= TIMEOUTS
         assert tgt_type == "list"
+        if fun == DOOR:
+            fun, *arg = arg
+        differing = self.with_other_code if (kwarg or {}).pop("code", None) else ()
         self.asked.append(fun)
         self.environments.append(kwarg)
         if not isinstance(fun, list):
             for minion, returned in self._returns(tgt, fun, arg, kwarg):
-                yield {minion: returned}
+                refusal = self._answer(f"ERROR: {OTHER_CODE}")
+                yield {minion: refusal if minion in differing else returned}
 
     def _everything(self, minion, sls, **environment):
         """Where no cluster runs yet."""
@@ -211,7 +218,6 @@ def facts(pure, site):
     def fitness(minion, **changes):
         here = {
             "pillar": pure("pillar.site").digest(site),
-            "code": pure("util.code_digest").digest([]),
             "time": time.time(),
             "nodename": minion,
             "addresses": [nodes[minion]],

@@ -88,25 +88,16 @@ class _Certification:
         }
 
     def _authority(self):
-        if not self._can_tell():
-            self.master.sync([self.qnetd])
         return self._ask_qnetd("cmha_qnetd.authority")
 
     def _authority_so_far(self):
-        """Nothing where the device has none yet, and nobody's certificate will do; ``None`` where it can't
-        tell, and they may."""
-        if not self._can_tell():
-            return None
+        """Nothing where the device has none yet, and nobody's certificate will do."""
         try:
-            return self._ask_qnetd("cmha_qnetd.authority")
+            return self._authority()
         except Interrupted:
             raise
         except HostError:
             return ""
-
-    def _can_tell(self):
-        # preflight gives cmha's modules to a pair's hosts only
-        return bool(self._ask_qnetd("sys.list_functions", "cmha_qnetd"))
 
     def _certify(self, host, authority):
         what = f"certify {host} at {self.qnetd}"

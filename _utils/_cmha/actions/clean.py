@@ -69,7 +69,6 @@ class _Clean(Pair):
                 done["steps"] += [line for lines, _ in steps for line in lines]
                 done["next"] = "nothing was touched; to take these steps, add confirm=True"
             else:
-                self.master.sync(self.hosts)  # state files may need newer modules
                 for lines, take in steps:
                     take()
                     done["steps"] += lines

@@ -204,9 +204,6 @@ class Joining:
         if is_out:
             start.note_preparation([host])
             with self._action.step(f"apply the states of cmha on {host}", [host]):
-                self._action.master.sync(
-                    [host]
-                )  # the formula may have been updated while it was away
                 self._action.apply([host], "cmha.host", "cmha.corosync", **self._seal_key())
             if self._key_sender:
                 done.append(f"{host} has received Corosync's key from {self._key_sender}")

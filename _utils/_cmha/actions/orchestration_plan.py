@@ -13,7 +13,7 @@ from _cmha.actions import (
     steps,
     unchanged,
 )
-from _cmha.master import arguments, fileserver, lock, lookup, terminal
+from _cmha.master import arguments, gate, lock, lookup, terminal
 from _cmha.pillar import selection, site_list
 from _cmha.util import code_digest, repeated_lines
 from _cmha.util.findings import ERROR, WARNING, Finding, to_plain
@@ -24,14 +24,19 @@ Plan = dict[str, Any]
 
 def for_template(opts: Opts, typed: tuple[Any, Any, Any], alone: bool, synced: bool) -> Plan | None:
     """What the runner's ``orchestration`` returns. ``typed``: the arguments of ``selection.meant``."""
-    ours, is_current = fileserver.code(opts)
-    if not is_current and not synced:
-        code_digest.forget(opts["extension_modules"])
-        return None
+    with gate.opened() as opened:
+        _, is_current = opened.read_served(opts)
+        if is_current or synced:
+            return _with_states(opts, typed, alone)
+    code_digest.forget(opts["extension_modules"])
+    return None
+
+
+def _with_states(opts: Opts, typed: tuple[Any, Any, Any], alone: bool) -> Plan:
     run, only = orchestration_notes.begin(opts), None
     try:
         only, pair, pace = lookup.meant(opts, *typed)
-        plan = _plan(opts, only, pair, pace, alone=alone, ours=ours)
+        plan = _plan(opts, only, pair, pace, alone=alone, synced=True)
     except ValueError as error:
         plan = _refusal(Finding("bad-argument", ERROR, str(error)))
     except BaseException as error:  # Salt would make a text of it, and the orchestration go on
@@ -51,7 +56,8 @@ def for_template(opts: Opts, typed: tuple[Any, Any, Any], alone: bool, synced: b
 
 def for_sites(opts: Opts, only: object, pair: object, pace: dict[str, Any], **how: Any) -> Plan:
     """What the runner's ``fit_sites`` returns. ``pace``: how fast it goes on, see ``selection.meant``."""
-    plain: Plan = to_plain(_plan(opts, only, pair, pace, **how))
+    with gate.opened():
+        plain: Plan = to_plain(_plan(opts, only, pair, pace, **how))
     return plain
 
 

@@ -24,7 +24,7 @@ from _cmha.actions import (
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
 from _cmha.checks import host_state, next_start, patch_plan, status_fencing
 from _cmha.master import caller, own_host, progress
-from _cmha.master.client import HostError, environment, is_outdated, is_silent
+from _cmha.master.client import HostError, environment, is_silent
 from _cmha.reports import patch_runs
 from _cmha.util import commands
 from _cmha.util.findings import ERROR, WARNING, Finding, read_warnings
@@ -349,8 +349,7 @@ class _Patch(Stepwise):
         """Its job goes on without the master, for minutes, and has its own time limits."""
 
         def is_moving() -> bool:
-            jobs = self.master.ask(self.hosts, "saltutil.is_running", "cmha_move.move")
-            return any(isinstance(each, list) and each for each in jobs.values())
+            return self.master.is_at_work(self.hosts, "cmha_move.move")
 
         with self.told.checking("wait for the move that the last run began"):
             while is_moving():
@@ -404,10 +403,6 @@ class _Patch(Stepwise):
 
     def _ask_for_surveys(self, hosts: list[str]) -> dict[str, Any]:
         surveys = self.master.ask(hosts, "cmha_patch.survey", self._order())
-        if any(is_outdated(each) for each in surveys.values()):
-            self.master.sync(hosts)
-            self.seen = self.master.need(hosts, "cmha_patch.outcome", self.progress.id)
-            surveys = self.master.ask(hosts, "cmha_patch.survey", self._order())
         for host in hosts:
             if isinstance(surveys[host], HostError):
                 if not self.options.state:  # a state may mend the repository

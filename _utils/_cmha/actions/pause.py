@@ -170,8 +170,6 @@ class _Pause(PlannedWork):
             self.master.need([host], "cmha_pause.note_change")
 
     def _begin(self, report: Report, host: str, by: str, reason: str | None, stop: bool) -> None:
-        # older modules would take the mark for a stranger's property, and purge it
-        self.master.sync([each for each in self.hosts if each not in report["silent"]])
         since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         # also a service that runs nowhere gets a holder, so that a person can start it
         nodes = list_last_nodes(report) or [self.name_of[host]]

@@ -9,7 +9,6 @@ from _cmha.actions.pair import Pair
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
 from _cmha.checks import last_served, package_change, service_state
 from _cmha.checks.service_state import ServiceState
-from _cmha.master import client
 from _cmha.reports import known_pause, server_version
 
 
@@ -61,7 +60,7 @@ class PlannedWork(Stepwise):
 
 def find_change(action: Stepwise, report: Report, host: str) -> package_change.Change:
     """``host`` is in its cluster."""
-    notes = call_after_sync(action, host, "cmha_pause.read_notes")
+    notes = action.master.need([host], "cmha_pause.read_notes")[host]
     # the start guard goes by Pacemaker where the mark names no holder
     nodes = [notes["holder"], *list_last_nodes(report)]
     node = next((each for each in nodes if each in action.host_of), action.name_of[host])
@@ -84,15 +83,4 @@ def stop_service(action: Stepwise, hosts: list[str]) -> None:
 
 def note_off(action: Pair, node: str) -> None:
     """A person says that this node has no power. Its peer becomes the holder."""
-    call_after_sync(action, action.host_of[action.peer_of(node)], "cmha_pause.note_off", node)
-
-
-def call_after_sync(action: Pair, host: str, function: str, *arguments: Any) -> Any:
-    """A pause may have begun before the formula was updated, and the host lack that function."""
-    answer = action.master.ask([host], function, *arguments)[host]
-    if client.is_outdated(answer):
-        action.master.sync([host])
-        return action.master.need([host], function, *arguments)[host]
-    if isinstance(answer, client.HostError):
-        raise answer
-    return answer
+    action.master.need([action.host_of[action.peer_of(node)]], "cmha_pause.note_off", node)

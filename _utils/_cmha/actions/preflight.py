@@ -15,12 +15,11 @@ from _cmha.checks import preflight as cmha_preflight
 from _cmha.corosync import quorum_device
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.master import arguments as cmha_typed
-from _cmha.master import fileserver as cmha_served
+from _cmha.master import gate, own_host
 from _cmha.master import lock as cmha_lock
 from _cmha.master import lookup as cmha_known
-from _cmha.master import own_host
 from _cmha.master.batching import each
-from _cmha.master.client import HostError, Interrupted, Master, ask, fitness, is_late, is_silent
+from _cmha.master.client import HostError, Interrupted, Master, ask, is_late, is_silent
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list as cmha_sites
 from _cmha.reports import known_pause, server_version
@@ -45,7 +44,7 @@ _FEW_PAIRS = threading.Semaphore(8)
 _AT_ONCE = 0.1
 
 
-def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=False, ours=None):
+def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=False, synced=False):
     """
     Find sites, and see whether they can be worked on.
 
@@ -59,8 +58,8 @@ def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=Fa
         Only sites where nobody else is at work. Whoever asks has those that can be worked on for itself then.
     deep
         See, too, whether there is anything to do.
-    ours
-        See ``cmha_master.fitness``; without it this master syncs its own modules where they are others.
+    synced
+        This master has just synced its own modules. Otherwise it does, where they aren't its file server's.
 
     Returns a ``Preflighted``.
     """
@@ -89,12 +88,13 @@ def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=Fa
             for site in models
         }
         at_devices = found.models + (_others(opts, chosen, found.models) if only else [])
-        code = ours or (_synced(opts) if models else None)
-        seen = look(opts, chosen, found.pillars, code, at_devices, deep, len(found.models) > 1)
+        if models and not synced:
+            _sync_master(opts)
+        seen = look(opts, chosen, found.pillars, at_devices, deep, len(found.models) > 1)
         for name, each_one in seen.items():
             if deep:
                 again = functools.partial(
-                    look, opts, {name: chosen[name]}, found.pillars, code, at_devices
+                    look, opts, {name: chosen[name]}, found.pillars, at_devices
                 )
                 cmha_postponed.put_off(name, functools.partial(_said_of, name, again))
             if each_one["late"]:
@@ -193,13 +193,12 @@ def _others(opts, chosen, meant):
     return cmha_known.found(opts, sorted(others)).models if others else []
 
 
-def _synced(opts):
-    """The digest of the modules that hosts get from this master; it has what it needs of them itself then."""
-    ours, current = cmha_served.code(opts)
-    if not current:
+def _sync_master(opts):
+    with gate.opened() as opened:
+        _, is_current = opened.read_served(opts)
+    if not is_current:
         for kind in cmha_code.OF_MASTER:
             salt_internals.sync_master(opts, kind)
-    return ours
 
 
 def lost(opts, models, answers):
@@ -232,7 +231,7 @@ def _lost(site, unheard):
     ).at(site)
 
 
-def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noqa: PLR0917
+def look(opts, chosen, pillars, models, deep=False, several=False):  # noqa: PLR0917
     """
     Look at pairs of sites.
 
@@ -242,8 +241,6 @@ def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noq
         By site, a list of models of pairs.
     pillars
         By site, its pillar.
-    ours
-        See ``cmha_master.fitness``.
     models
         Those of all sites, where pairs have a device that other sites may have, too.
     deep
@@ -282,7 +279,7 @@ def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noq
         taken = _taken_at_device(name, pairs, models)
         pairs, unheard = _with_devices_that_answer(opts, name, pairs)
         pairs = [_beside_others(name, pair, processors) for pair in pairs]
-        seen = _preflight(opts, name, pillars[name], pairs, ours, deep, longest)
+        seen = _preflight(opts, name, pillars[name], pairs, deep, longest)
         return {
             "pairs": pairs,
             "wrong": seen["wrong"] + taken,
@@ -384,13 +381,16 @@ def _nothing_seen():
     }
 
 
-def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
+def _preflight(opts, site, pillar, pairs, deep, longest):  # noqa: PLR0917
     """What is wrong with pairs of a site, and what their hosts say."""
-    found = _nothing_seen()
+    found, master = _nothing_seen(), Master(opts, longest=longest)
     digest = cmha_site.digest(pillar)
     for hosts, sls in _questions(pairs, deep):
         asked = time.time()
-        answers = fitness(opts, hosts, ours, sls, longest)
+        question = ("cmha_look.everything", sls) if sls else ("cmha_host.fitness",)
+        with master.printed("preflight"):
+            # in one job: a pair's hosts try at the same time whether they hear each other
+            answers = master.ask(hosts, *question)
         answered = time.time()
         if deep:
             there = {

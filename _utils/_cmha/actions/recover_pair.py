@@ -13,7 +13,6 @@ from _cmha.checks import recovery, situation
 from _cmha.checks.recovery import Plan, Step
 from _cmha.checks.situation import Known, Situation
 from _cmha.master import arguments
-from _cmha.master.client import CURED_BY_SYNC
 
 Opts = dict[str, Any]
 
@@ -71,9 +70,6 @@ class Recovering(Pair):
             self.learn(patching=None)  # the patch was interrupted before that node had left
         for node in self.known.off:
             life_signs.refuse_if_any(self, self.report, node, is_thorough=True)
-        if outdated := [host for host in self.hosts if self._is_outdated(host)]:
-            self.master.sync(outdated)
-            self.look()
         self.ask_silent_hosts()
 
     def ask_silent_hosts(self) -> None:
@@ -94,14 +90,6 @@ class Recovering(Pair):
 
     def is_taken_out(self, node: str) -> bool:
         return node in self.known.left or node == self.known.patching
-
-    def _is_outdated(self, host: str) -> bool:
-        if why := self.report["silent"].get(host):
-            return why.code in CURED_BY_SYNC
-        return (
-            self.report["nodes"][self.name_of[host]] == "stopped"
-            and "saved" not in self.report["hosts"][host]
-        )
 
     def _nodes(self, words: Collection[str]) -> list[str]:
         return [

@@ -209,7 +209,6 @@ class Resume(PlannedWork):
         hosts = [each for each in self.hosts if each not in report["silent"]]
 
         def apply() -> None:
-            self.master.sync(hosts)
             self.apply(hosts, "cmha")
 
         what = f"the state cmha on {' and '.join(hosts)}: {change.why_apply}"

@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from _cmha.checks import host_state, mtu
+from _cmha.checks import mtu
 from _cmha.master.client import HostError, Interrupted, Master, is_silent
 from _cmha.util.findings import ERROR, Finding
 
@@ -40,14 +40,6 @@ def note_preparation(hosts: Sequence[str]) -> None:
 def probe_packets(master: Master, hosts: Sequence[str]) -> dict[str, Any]:
     """By host that answers, what ``cmha_host.packets`` says. Both are asked in one job."""
     answers = master.ask(list(hosts), "cmha_host.packets")
-    outdated = [
-        host
-        for host, answer in answers.items()
-        if isinstance(answer, HostError) and answer.state == host_state.WITHOUT_MODULES
-    ]
-    if outdated:
-        master.sync(outdated)
-        answers = master.ask(list(hosts), "cmha_host.packets")
     return {host: answer for host, answer in answers.items() if isinstance(answer, dict)}
 
 

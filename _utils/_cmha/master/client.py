@@ -15,7 +15,9 @@ from _cmha.checks.lines_without_code import from_line
 from _cmha.master import answers as cmha_answers
 from _cmha.master import batching as cmha_together
 from _cmha.master import bus as cmha_bus
+from _cmha.master import gate as cmha_gate
 from _cmha.master import progress as cmha_progress
+from _cmha.questions.table import DOOR, OTHER_CODE, QUESTIONS
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import limits, printable, salt_internals, state_returns
 from _cmha.util.findings import ERROR, Finding, join, only_host
@@ -25,12 +27,8 @@ _OTHER_ARGUMENTS = ("Passed invalid arguments", "keyword arguments are not valid
 # Salt says that of every TypeError. In these modules, no version of cmha is the cause.
 _SALTS_OWN = ("state.", "saltutil.", "service.", "test.")
 
-# What a host does with this master's files, or with pillar: in the environment that has them
-_IN_AN_ENVIRONMENT = (
-    "state.apply", "cmha_causes.causes", "cmha_host.fitness", "cmha_host.health", "cmha_host.pending",
-    "cmha_host.plan", "cmha_host.digest", "cmha_host.ports", "cmha_look.everything",
-    "cmha_host.packets", "cmha_start.take_out", "cmha_api.inventory", "cmha_host.seal_key",
-)  # fmt: skip
+# What a host says whose modules are missing, half synced, or others than the master's
+_NO_DOOR = (f"'{DOOR}' is not available", "'cmha_host' __virtual__ returned False", OTHER_CODE)
 
 # Salt makes Ctrl-C a SystemExit
 _BY_PERSON = (KeyboardInterrupt, SystemExit)
@@ -44,26 +42,7 @@ _LONGEST = 900
 
 # Seconds before the master begins to ask whether hosts still work at what takes long; they end nothing
 _SLOW = {"state.apply": 30, "cmha_look.everything": 8}
-# Seconds without an answer to a job after which nobody waits any more for a host that only looks
-_LONGEST_LOOK = {
-    "cmha_look.everything": 300,
-    "cmha_host.fitness": 300,
-    "cmha_host.health": 120,  # the HTTP check alone may take half of that
-    "cmha_host.digest": 300,
-    "cmha_clients.ask": 300,
-    "cmha_api.inventory": 90,
-    "cmha_journal.read": 90,
-    "cmha_roles.expect": 90,
-    "cmha_host.ports": 90,
-    "cmha_needs.java": 90,
-    "cmha_needs.names": 300,
-    "cmha_needs.database": 90,
-    "cmha_host.packets": 90,
-    "cmha_host.seal_key": 300,
-    "cmha_qnetd.authority": 90,
-    "cmha_qdevice.trusted": 90,
-}
-# or that only tests states, or takes modules in
+# Seconds after which nobody waits any more for a host that only tests states, or takes modules in
 _LONGEST_WITHOUT_CHANGE = 300
 
 # Seconds for which a salt-master may listen nowhere that is about to start
@@ -164,15 +143,57 @@ class Master:
 
     def ask_once(self, hosts, function, *arguments, **options):
         """As ``ask``; what a host that is busy with other states says is its answer."""
+        gate = cmha_gate.current.get()
+        if gate is None:
+            return self._ask_any_release(hosts, function, arguments, options)
+        waiting = gate.list_waiting(hosts)
+        if not waiting or not (function in QUESTIONS or function == "state.apply"):
+            return self._ask(hosts, function, arguments, options)
+        if _look_seconds(function):
+            return self._ask_at_gate(gate, hosts, function, arguments, options)
+        # what changes something is asked only once
+        compared = self._ask_at_gate(gate, waiting, "cmha_host.code", (), {})
+        answers = {host: each for host, each in compared.items() if is_silent(each)}
+        there = [host for host in hosts if host not in answers]
+        answers.update(self._ask(there, function, arguments, options) if there else {})
+        return {host: answers[host] for host in hosts}
+
+    def _ask_at_gate(self, gate, hosts, question, arguments, options):
+        code, _ = gate.read_served(self.opts)
+        answers = self._ask(hosts, question, arguments, {**options, "code": code})
+        there = [host for host in hosts if _can_take_modules(answers[host])]
+        differing = [host for host in there if _lacks_modules(answers[host])]
+        if differing:
+            late = self._sync(gate.list_waiting(differing))
+            answers.update({host: _answer(host, question, cmha_together.LATE) for host in late})
+            there = [host for host in there if host not in late]
+            # all in one job: a pair's hosts try at the same time whether they hear each other
+            answers.update(self._ask(there, question, arguments, options) if there else {})
+        gate.passed.update(there)
+        return answers
+
+    def _ask_any_release(self, hosts, function, arguments, options):
+        """A host of the last release has no door, but a function for each question."""
+        answers = self._ask(hosts, function, arguments, options)
+        old = [host for host in hosts if function in QUESTIONS and _lacks_modules(answers[host])]
+        if old:
+            answers.update(self._ask(old, function, arguments, options, has_door=False))
+        return answers
+
+    def _ask(self, hosts, function, arguments, options, has_door=True):
         deaf = self._deaf()
         if deaf:
             return {host: _error(cmha_presence.NO_MASTER, host, said=deaf) for host in hosts}
+        job = (function, arguments)
+        if has_door and function in QUESTIONS:
+            job = (DOOR, (function, *arguments))
         try:
             # a minion's own test: True would make a dry run of a start, after a real stop
             real = {"test": False} if function == "state.apply" else {}
             kwarg = {**self._environment(function), **real, **options}
             how = {"timeout": _SLOW[function]} if function in _SLOW else {}
-            returned = self._returned(hosts, function, arguments, kwarg=kwarg, **how)
+            longest = _LONGEST_WITHOUT_CHANGE if kwarg.get("test") else _look_seconds(function)
+            returned = self._returned(hosts, *job, longest, kwarg=kwarg, **how)
         except cmha_together.NotBegun:
             raise Interrupted(
                 f"interrupted; {function} wasn't started on {' and '.join(hosts)}"
@@ -187,10 +208,10 @@ class Master:
         answers = {host: _answer(host, function, returned.get(host)) for host in hosts}
         return {**answers, **self._without_key(answers), **self._with_old_python(answers)}
 
-    def _returned(self, hosts, function, arguments, **how):
-        """The full returns by host; by a job for all who ask the same side by side."""
+    def _returned(self, hosts, function, arguments, longest, **how):
+        """The full returns by host; by a job for all who ask the same side by side. ``longest``: seconds
+        for which hosts are waited for; ``None`` where they change something."""
         question = [function, arguments, how]
-        longest = _longest(function, how)
         longest = longest and min(longest, self.longest or longest)
         with cmha_progress.waiting_for(hosts) as answered:
             sites = cmha_together.how_many()
@@ -245,7 +266,8 @@ class Master:
 
     def _environment(self, function):
         """Without any, a host goes by its own configuration."""
-        return environment(self.opts) if function in _IN_AN_ENVIRONMENT else {}
+        is_needed = function in QUESTIONS and QUESTIONS[function].has_environment
+        return environment(self.opts) if is_needed or function == "state.apply" else {}
 
     def _without_key(self, answers):
         """Hosts that are silent since nobody listens to them."""
@@ -267,29 +289,30 @@ class Master:
                     errors[host] = _error(cmha_presence.OLD_PYTHON, host, **words)
         return errors
 
+    def is_at_work(self, hosts: list[str], question: str) -> bool:
+        """Whether one of these hosts still works at that question, whoever has asked it."""
+        answers = self.ask(hosts, "saltutil.is_running", DOOR).values()
+        jobs = (job for each in answers if isinstance(each, list) for job in each)
+        return any(job["arg"][:1] == [question] for job in jobs)
+
     def need(self, hosts, function, *arguments, **options):
-        """The answers by host; raises the first HostError. A host that doesn't know the function, since the
-        formula has changed, gets it first."""
+        """The answers by host; raises the first HostError."""
         answers = self.ask(hosts, function, *arguments, **options)
-        old = [host for host, each in answers.items() if _lacks_modules(each)]
-        if old:
-            self.sync(old)
-            answers.update(self.ask(old, function, *arguments, **options))
         for answer in answers.values():
             if isinstance(answer, HostError):
                 raise answer
         return answers
 
-    def sync(self, hosts):
+    def _sync(self, hosts):
         """Gives hosts the formula's modules. Returns those that took too long for that, a list."""
         functions = [f"saltutil.sync_{kind}" for kind in cmha_code.KINDS]
         where = environment(self.opts).get("saltenv")
         arguments = [[where] if where else [] for _ in functions]
         # why this master takes no job, says whoever asks next
-        if self._deaf():
+        if not hosts or self._deaf():
             return []
         try:
-            returned = self._returned(hosts, functions, arguments)
+            returned = self._returned(hosts, functions, arguments, _LONGEST_WITHOUT_CHANGE)
         except SaltException:
             return []
         return [host for host in hosts if returned.get(host) == cmha_together.LATE]
@@ -348,7 +371,7 @@ def ask(opts, hosts, function, *arguments, **options):
     hosts
         List of minion ids.
     function, arguments, options
-        The execution function and what it gets.
+        One of ``QUESTIONS``, or an execution function of Salt's own; and what it gets.
 
     Returns the answers by host; what is no answer is a ``HostError``, an exception that isn't raised.
     """
@@ -385,54 +408,13 @@ def _each(occupied):
     return "; ".join(f"{host}: {said}" for host, said in sorted(occupied.items()))
 
 
-def fitness(opts, hosts, ours, sls=None, longest=None):
-    """
-    What ``cmha_host.fitness`` says on hosts, or ``cmha_look.everything``. They get the formula's modules
-    where theirs aren't this master's.
-
-    opts
-        The master's configuration.
-    hosts
-        List of minion ids.
-    ours
-        The digest of this master's modules, see ``cmha_code``.
-    sls
-        What ``cmha_look.everything`` gets; without it ``cmha_host.fitness`` is asked.
-    longest
-        The seconds for which the hosts are waited for, at most; the default is 5 minutes.
-
-    Returns the answers by host, as ``ask`` does.
-    """
-    master = Master(opts, longest=longest)
-    question = ("cmha_look.everything", sls) if sls else ("cmha_host.fitness",)
-    with master.printed("preflight"):
-        # in one job: a pair's hosts try at the same time whether they hear each other
-        answers = master.ask(hosts, *question)
-        there = [host for host, each in answers.items() if _can_take_modules(each)]
-        if any(_code(answers[host]) != ours for host in there):
-            late = master.sync(there)
-            answers.update({host: _answer(host, question[0], cmha_together.LATE) for host in late})
-            in_time = [host for host in there if host not in late]
-            answers.update(master.ask(in_time, *question) if in_time else {})
-    return answers
-
-
-def _code(answer):
-    if isinstance(answer, HostError):
-        return None
-    return answer.get("fitness", answer)["code"]
-
-
 _SILENT = (cmha_presence.SILENT, cmha_presence.LATE, cmha_presence.NO_KEY, cmha_presence.NO_MASTER)
 
 
-CURED_BY_SYNC = {"modules-missing", "modules-outdated"}
-
-
 def is_outdated(answer: object) -> bool:
-    """Whether a sync of the host's modules would help."""
-    codes = {each.code for each in answer.findings} if isinstance(answer, HostError) else set()
-    return bool(codes & CURED_BY_SYNC)
+    """Whether there is no answer, since the host's modules aren't this master's."""
+    states = (cmha_presence.WITHOUT_MODULES, cmha_presence.ANOTHER_VERSION)
+    return isinstance(answer, HostError) and answer.state in states
 
 
 def is_silent(answer):
@@ -468,12 +450,8 @@ def _not_asked(host, error):
     return _error(cmha_presence.NO_MASTER, host, said=" ".join(str(error).split()))
 
 
-def _longest(function, how):
-    """Seconds for which hosts are waited for; ``None`` where they change something. Several functions are
-    those of a sync."""
-    if isinstance(function, list) or how.get("kwarg", {}).get("test"):
-        return _LONGEST_WITHOUT_CHANGE
-    return _LONGEST_LOOK.get(function)
+def _look_seconds(function):
+    return QUESTIONS[function].longest if function in QUESTIONS else None
 
 
 def _answer(host, function, returned):
@@ -490,7 +468,7 @@ def _checked_answer(host, function, returned):
     if isinstance(returned, Exception):
         return _not_asked(host, returned)
     if returned == cmha_together.LATE:
-        minutes = _LONGEST_LOOK.get(function, _LONGEST_WITHOUT_CHANGE) / 60
+        minutes = (_look_seconds(function) or _LONGEST_WITHOUT_CHANGE) / 60
         return _error(cmha_presence.LATE, host, function=function, minutes=f"{minutes:g}")
     silent = not returned or "ret" not in returned or "retcode" not in returned
     if silent or str(returned["ret"]).startswith("Minion did not return"):
@@ -507,7 +485,7 @@ def _checked_answer(host, function, returned):
 
 def _complaint(host, function, said):
     """What a host says in place of an answer."""
-    if said.startswith(f"'{function}' is not available"):
+    if said.removeprefix("ERROR: ").startswith((*_NO_DOOR, f"'{function}' is not available")):
         return _error(cmha_presence.WITHOUT_MODULES, host, function=function)
     if any(words in said for words in _OTHER_ARGUMENTS):
         first = said.splitlines()[0]

@@ -79,7 +79,7 @@ def code(opts):
     """
     served, own = modules(opts, opts["saltenv"]), cmha_code.OF_MASTER
     digest = {
-        kinds: cmha_code.digest(path for kind in kinds for path in served[kind])
+        kinds: cmha_code.of_modules(path for kind in kinds for path in served[kind])
         for kinds in (cmha_code.KINDS, own)
     }
     here = cmha_code.synced(opts["extension_modules"], own)

@@ -6,6 +6,7 @@ it, since to compare takes less than to sync.
 import glob
 import hashlib
 import os
+import re
 import sys
 
 import salt.utils.files
@@ -15,6 +16,8 @@ KINDS = ("utils", "modules", "states", "beacons")
 OF_MASTER = ("runners", "utils", "states", "output")
 # The library, a directory among the utility modules
 PACKAGE = "_cmha"
+# cmha's files, by kind and name
+_OWN = re.compile(rf"\w+/({PACKAGE}/.+|cmha\w*|crm|cib_disk|salt_ssh)\.py")
 
 
 def tables():
@@ -36,7 +39,7 @@ def of_tables(saltenv, paths):
 
 def synced(directory, kinds=KINDS):
     """
-    A digest of the modules that Salt has synced to a directory.
+    A digest of cmha's modules that Salt has synced to a directory.
 
     directory
         The configuration's ``extension_modules``.
@@ -44,12 +47,17 @@ def synced(directory, kinds=KINDS):
         A list of kinds of modules.
     """
     patterns = ("*.py", f"{PACKAGE}/**/*.py")
-    return digest(
+    return of_modules(
         path
         for kind in kinds
         for pattern in patterns
         for path in glob.glob(os.path.join(directory, kind, pattern), recursive=True)
     )
+
+
+def of_modules(paths):
+    """A ``digest`` of cmha's own among these: a site's other modules may come from other environments."""
+    return digest(path for path in paths if _OWN.fullmatch(_kind_and_name(path)))
 
 
 def digest(paths):

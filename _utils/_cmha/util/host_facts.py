@@ -247,7 +247,6 @@ SealedKey = TypedDict("SealedKey", {"sessions": dict[str, str], "key": str, "sig
 class Fitness(ClouderaFacts):
     pillar: str  # a digest of the pillar that this host sees
     time: Time  # the host's clock
-    code: str  # a digest of the host's modules
     nodename: str  # uname -n
     platform: str  # see pillar.platform.platform
     treated_as: Optional[str]  # the known platform that stands in for this one

@@ -100,7 +100,7 @@ def test_the_active_host_crashes_in_the_middle_of_a_change(lab):
     (active,) = lab.started("cms1", SERVER)
     (left,) = set(CMS) - {active}
     with pillar(lab, "cluster_name: cmf", "cluster_name: cmg"):
-        assert lab.salt([left], "cmha_maintenance.enter")[left]["ours"]
+        assert lab.ask([left], "cmha_maintenance.enter")[left]["ours"]
         lab.run("crash", active)
         lab.run("boot", active)
         lab.wait_for_minions(active)

@@ -169,7 +169,7 @@ def test_haproxy_passes_tls_through(lab):
     wait_for(lab, active_node(lab), PAGE)
     assert who_is_served(lab, "cms") == ["the master"]
     with haproxy_with(lab, (",:7183", "")):
-        asked = lab.salt(["cms1"], "cmha_clients.ask", "cms.example.com", "7180")["cms1"]
+        asked = lab.ask(["cms1"], "cmha_clients.ask", "cms.example.com", "7180")["cms1"]
     assert asked == {"fault": "connection refused on port 7183, the target of a redirect"}
     for host in CMS:
         lab.on(host, "sed", "-i", "/^TLS=yes/d", f"/etc/default/{SERVER}")

@@ -24,7 +24,7 @@ def test_only_the_directory_of_a_role_in_use_stops_a_start(pair):
     for host in MGMT:
         line = f"/srv/missing {NAVIGATOR} none bind,nofail 0 0"
         pair.on(host, "sh", "-c", f"echo '{line}' >>/etc/fstab")
-    pair.salt(MGMT, "cmha_roles.expect", "[NAVIGATORMETASERVER]")
+    pair.ask(MGMT, "cmha_roles.expect", "[NAVIGATORMETASERVER]")
     (said,) = faults(pair, "mgmt")
     assert f"{NAVIGATOR} isn't mounted on {here}" in said
     assert f"{peer(here)} has the same fault" in said

@@ -23,7 +23,7 @@ def install_packages(lab, version):
 
 
 def server_agent(lab):
-    return lab.salt(["cms1"], "crm.agent", SERVER)["cms1"]
+    return lab.ask(["cms1"], "crm.agent", SERVER)["cms1"]
 
 
 @pytest.fixture(scope="module")

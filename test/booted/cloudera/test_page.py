@@ -59,7 +59,7 @@ def set_default(lab, hosts, name, value):
 def test_pacemaker_asks_for_the_page(lab, asked):
     assert (asked.code, asked.failed) == (0, [])
     served(lab, active_node(lab))
-    assert lab.salt(["cms1"], "crm.agent", SERVER) == {"cms1": "ocf:cm:server"}
+    assert lab.ask(["cms1"], "crm.agent", SERVER) == {"cms1": "ocf:cm:server"}
     assert faults(lab) == []
     again = orchestrate(lab)
     assert (again.code, again.changed) == (0, {name: {} for name in again.changed})

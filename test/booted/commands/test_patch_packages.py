@@ -75,12 +75,12 @@ class Host:
         offer(self, "", name, new, **more)
 
     def survey(self, **order):
-        return self.salt("cmha_patch.survey", {**ORDER, **order})
+        return self.salt("cmha_host.ask", "cmha_patch.survey", {**ORDER, **order})
 
     def patch(self, **order):
         run = str(uuid.uuid4())
-        self.salt("cmha_patch.start", {**ORDER, "run": run, **order})
-        return self.salt("cmha_patch.outcome", run, 600)["patch"]
+        self.salt("cmha_host.ask", "cmha_patch.start", {**ORDER, "run": run, **order})
+        return self.salt("cmha_host.ask", "cmha_patch.outcome", run, 600)["patch"]
 
 
 def _made(command):
@@ -136,7 +136,7 @@ def test_what_is_left_is_named_with_its_reason(host):
     done = host.patch(reboot="always")
     assert (done["error"], done["packages"]) == (None, ["plain"])
     assert host.survey() == {**seen, "waiting": {}}
-    assert host.salt("cmha_patch.outcome", "another")["reboot_due"] is True
+    assert host.salt("cmha_host.ask", "cmha_patch.outcome", "another")["reboot_due"] is True
 
 
 def test_it_waits_when_the_repository_is_mended_and_the_master_upgraded(host):

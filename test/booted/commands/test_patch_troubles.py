@@ -124,6 +124,6 @@ def test_the_same_command_patches_the_host_with_the_older_pacemaker(lab, standby
     code, done = patch(lab, "confirm=True")
     rebooted = [host for host, each in done["cms"]["hosts"].items() if each["rebooted"]]
     assert (code, rebooted, active_node(lab)) == (0, [peer(standby)], standby)
-    assert lab.salt(CMS, "crm.feature_set") == dict.fromkeys(CMS, "3.17.1")
+    assert lab.ask(CMS, "crm.feature_set") == dict.fromkeys(CMS, "3.17.1")
     it_is_good(lab)
     updates.assert_nobody_fenced_and_never_two(lab)

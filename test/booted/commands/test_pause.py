@@ -72,7 +72,7 @@ def test_a_restart_stays_on_its_host(lab, here):
 def test_a_restart_goes_on_when_its_job_is_killed(lab, here):
     began, before = time.monotonic(), configuration(lab.cib(here))
     script = (
-        f"salt-call cmha_restart.restart {SERVER} & "
+        f"salt-call cmha_host.ask cmha_restart.restart {SERVER} & "
         "until crm_mon -1 | grep -q Stopping || ! kill -0 $!; do :; done; kill -KILL $!; true"
     )
     lab.on(here, "sh", "-c", script)

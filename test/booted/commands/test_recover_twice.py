@@ -91,7 +91,7 @@ def test_a_second_server_that_serves_is_stopped_and_the_hosts_own_agent_is_not(l
 def test_the_host_that_has_the_service_by_now_stops_nothing(lab):
     with only_the_second_ends(lab, "cms") as standby:
         here = peer(standby)
-        answers = lab.salt([here], "cmha_second.stop", SERVER, SERVER, "server", standby)
+        answers = lab.ask([here], "cmha_second.stop", SERVER, SERVER, "server", standby)
         assert "moving or recovering" in answers[here]
 
 

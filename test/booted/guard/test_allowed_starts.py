@@ -79,7 +79,7 @@ def test_systemd_and_a_person_restart_the_service_on_its_host(lab):
 def test_while_an_orchestration_restarts_the_cluster_only_a_holder_in_it_starts(lab):
     """The orchestration's own calls, so that the cluster stays stopped for as long as the test needs."""
     active, standby = hosts(lab)
-    lab.salt([active], "cmha_maintenance.enter")
+    lab.ask([active], "cmha_maintenance.enter")
     with nothing_runs_on(lab, standby):
         lab.salt([standby], "cmha_corosync.stop")
         assert (is_allowed(lab, active, "restart"), is_refused(lab, standby)) == (True, True)

@@ -106,4 +106,4 @@ def test_it_survives_a_power_failure_of_all_three(lab):
     lab.wait_for_minions()
     assert entries(lab)[: len(before)] == before
     for host in CMS:
-        assert len(lab.salt([host], "cmha_journal.read")[host]) > 1
+        assert len(lab.ask([host], "cmha_journal.read")[host]) > 1

@@ -166,7 +166,7 @@ def test_from_bare_hosts_to_verified_pairs(lab, platform, orchestrated):
     assert all(step["result"] is True for step in orchestrated.steps.values())
     for host in platform.hosts:
         assert (host, lab.library(host, "cmha_corosync.version")) == (host, platform.corosync)
-    for host, version in lab.salt(platform.hosts, "crm.version").items():
+    for host, version in lab.ask(platform.hosts, "crm.version").items():
         assert (host, version) == (host, platform.pacemaker)
 
 
@@ -237,7 +237,7 @@ def test_after_a_reboot_nothing_runs_until_someone_says_so(lab, platform, orches
         for service in (*DAEMONS, SERVICE[pair]):
             assert not runs(lab, here, service), (here, service)
         assert lab.started(peer(here), SERVICE[pair]) == [peer(here)]
-        assert any(lab.salt([here], "cmha_causes.causes")[here]["logs"]["corosync and pacemaker"])
+        assert any(lab.ask([here], "cmha_causes.causes")[here]["logs"]["corosync and pacemaker"])
         code, data = lab.runner("cmha.rejoin", here, "confirm=True")
         assert (code, data["error"]) == (0, None)
     assert lab.faults() == []

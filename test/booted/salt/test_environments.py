@@ -69,5 +69,5 @@ def test_a_minion_that_is_set_to_it(lab):
     (states,) = lab.salt(["cms1"], "state.highstate").values()
     assert states
     assert all(each["result"] and not each["changes"] for each in states.values()), states
-    assert lab.salt(["cms1"], "cmha_host.pending")["cms1"]["corosync"] == {}
+    assert lab.ask(["cms1"], "cmha_host.pending")["cms1"]["corosync"] == {}
     assert faults(lab, "cms") == []

@@ -53,5 +53,5 @@ def test_a_package_without_the_state_directory(lab):
 def test_a_journal_without_the_boot_before(lab):
     lab.on("cms1", "sh", "-ec", "rm -rf /var/log/journal; systemctl restart systemd-journald")
     write(lab, "cms1", "/var/log/messages", "\n".join(MESSAGES))
-    logs = lab.salt(["cms1"], "cmha_causes.causes")["cms1"]["logs"]
+    logs = lab.ask(["cms1"], "cmha_causes.causes")["cms1"]["logs"]
     assert logs["last lines of the boot before"] == MESSAGES[:1]

@@ -328,10 +328,10 @@ def test_an_agent_that_dies_is_started_again(lab, again):
     lab.on(here, "kill", "-9", pid)
     assert lab.on(here, "systemctl", "is-active", AGENT) == "active"
     wait_for(lab, here, f"grep -qsvx {pid} {AGENT_PID}")
-    lab.salt(["mgmt1"], "crm_resource.wait")
+    lab.ask(["mgmt1"], "crm_resource.wait")
     (failure,) = lab.salt(["mgmt1"], "crm.status")["mgmt1"]["failures"]
     assert (failure["task"], failure["node"]) == ("monitor", here)
-    lab.salt(["mgmt1"], "crm_resource.cleanup")
+    lab.ask(["mgmt1"], "crm_resource.cleanup")
     lab.run("activity.py")
 
 

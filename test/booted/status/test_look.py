@@ -26,7 +26,7 @@ MAPPINGS = (
 
 def test_the_unit_tests_hosts_answer_as_real_ones_do(lab):
     """All that is tested without a host stands on these answers."""
-    real = lab.salt(["cms1"], "cmha_look.everything", "cmha.host")["cms1"]
+    real = lab.ask(["cms1"], "cmha_look.everything", "cmha.host")["cms1"]
     assumed = facts.answer("cmha_look.everything")
     assert sorted(real) == sorted(assumed)
     for place in MAPPINGS:

@@ -356,7 +356,7 @@ def test_a_second_one_that_a_second_monitor_finds(lab, pair, service):
         {"interval": "30s", "timeout": "60s"},
         {"interval": "8s", "timeout": "60s", "role": "Stopped"},
     ]
-    agent = lab.salt([active], "crm.agent", service)[active]
+    agent = lab.ask([active], "crm.agent", service)[active]
     primitive = {"agent": agent, "operations": {"monitor": monitors}}
     lab.salt([active], "crm.apply", json.dumps({"primitives": {service: primitive}}))
     at_rest(lab, active)

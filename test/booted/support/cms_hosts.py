@@ -15,7 +15,7 @@ JAVA = "[c]om.cloudera.server.cmf.Main"
 
 
 def agents(lab):
-    return set(lab.salt(CMS, "crm.agent", SERVER).values())
+    return set(lab.ask(CMS, "crm.agent", SERVER).values())
 
 
 def codes(lab):

@@ -141,7 +141,7 @@ def to_do(lab, hosts, chunks):
     else:
         pair = next(name for name, each in PAIRS.items() if each["hosts"] == hosts)
         files = ",".join(cmha_steps.state_files(outline(lab, pair)))
-        answers = lab.salt(hosts, "cmha_look.everything", files, check=False).values()
+        answers = lab.ask(hosts, "cmha_look.everything", files, check=False).values()
         if any(each["to_do"] is None for each in answers):  # no cluster runs there
             return {each["__id__"] for each in chunks}
         found = [key for each in answers for key in each["to_do"]]

@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import re
 import subprocess
 import time
 from pathlib import Path
@@ -19,6 +20,12 @@ HOST_LIBRARY = Path(__file__).parents[2] / "support/host_library.py"
 CMS = ["cms1", "cms2"]
 MGMT = ["mgmt1", "mgmt2"]
 HOSTS = CMS + MGMT
+
+
+# How Salt begins what it says in place of an answer
+_FAILURE = re.compile(
+    r"ERROR|Minion did not return|The minion function caused|Passed invalid|'\S+' is not"
+)
 
 
 class Lab:
@@ -143,6 +150,16 @@ class Lab:
             host: each for line in lines.splitlines() for host, each in json.loads(line).items()
         }
 
+    def ask(self, hosts, question, *arguments, check=True):
+        """As ``salt``, for one of the master's questions. An earlier release has a function for each."""
+        answers = self.salt(hosts, "cmha_host.ask", question, *arguments, check=False)
+        old = [host for host in hosts if "'cmha_host.ask' is not" in str(answers.get(host))]
+        if old:
+            answers.update(self.salt(old, question, *arguments, check=check))
+        failed = [host for host in hosts if _FAILURE.match(str(answers.get(host, "ERROR")))]
+        assert not (check and failed), (question, answers)
+        return answers
+
     def library(self, host, function, *arguments, environment=()):
         """What a function of the host's side of the library returns there, as ``cmha_sbd.running``."""
         command = self.prepare_library(host)
@@ -237,7 +254,7 @@ class Lab:
         return self.on(host, "cibadmin", "--query")
 
     def started(self, host, resource):
-        return self.salt([host], "crm.started", resource)[host]
+        return self.ask([host], "crm.started", resource)[host]
 
 
 class Orchestration:

@@ -224,7 +224,7 @@ def test_a_continued_patch_waits_for_a_move_of_minutes(patch, pair, opts):
     def jobs(host, function):
         if next(looks) > 200:
             pair.leftovers = []
-        return [{"fun": function}] if pair.leftovers else []
+        return [{"fun": function, "arg": ["cmha_move.move"]}] if pair.leftovers else []
 
     pair.answers["saltutil.is_running"] = jobs
     assert patch().error is None

@@ -308,13 +308,14 @@ def test_the_orchestration_of_one_pair(master_of, fitness):
     assert [site["pairs"] for site in found["sites"]] == [[]]
 
 
-@pytest.mark.parametrize(("code", "synced"), [(None, 0), ("another", 1)])
-def test_modules_are_synced_where_they_differ(master_of, fitness, code, synced):
-    runner = master_of(
-        of(SITE),
-        **{"cmha_host.fitness": lambda minion: fitness(minion, **({"code": code} if code else {}))},
-    )
-    runner.preflight()
+@pytest.mark.parametrize(("command", "synced"), [("preflight", 1), ("plan", 1), ("status", 0)])
+def test_modules_are_synced_where_they_differ_but_never_by_status(
+    master_of, fitness, command, synced
+):
+    questions = {"cmha_host.fitness": fitness, "cmha_host.health": lambda *_, **__: "ERROR: no"}
+    runner = master_of(of(SITE), **questions, **{"crm.running": lambda _: False})
+    runner.hosts.with_other_code = {"cms2"}
+    getattr(runner, command)()
     assert sum(isinstance(each, list) for each in runner.hosts.asked) == synced
 
 

@@ -15,12 +15,8 @@ class Device:
     def __init__(self, *certified):
         self.certified = set(certified)
         self.asked_by = []
-        self.modules = ["cmha_qnetd.authority"]
         self.answers = {
-            "cmha_qnetd.authority": self.authority,
-            "sys.list_functions": lambda host, module: [
-                each for each in self.modules if each.startswith(f"{module}.")
-            ],
+            "cmha_qnetd.authority": "AUTHORITY",
             "cmha_qnetd.sign": lambda host, request, cluster: (
                 f"{request} signed for {cluster} by {host}"
             ),
@@ -30,17 +26,6 @@ class Device:
             ),
             "cmha_qdevice.accept": self.accept,
         }
-
-    def authority(self, _):
-        return (
-            "AUTHORITY"
-            if self.modules
-            else HostError("third doesn't have the Salt function qnetd.authority yet")
-        )
-
-    def sync(self, hosts):
-        assert hosts == ["third"]
-        self.modules = ["cmha_qnetd.authority"]
 
     def is_certified(self, host, cluster, authority):
         self.asked_by.append((cluster, authority))
@@ -59,7 +44,6 @@ def on(monkeypatch):
 
     def at_master(device):
         master = FakeMaster(device.answers)
-        master.sync = device.sync
         monkeypatch.setattr(cmha_qdevice, "Master", master)
         return (lambda test=False: cmha_qdevice.certify({}, "east", WITH_DEVICE, test)), master
 
@@ -117,18 +101,9 @@ def test_a_test_run_changes_nothing(on):
         "changes": {"h2": CHANGE},
         "comment": "h2 would get a certificate",
     }
-    asked = ["sys.list_functions", "cmha_qnetd.authority", "cmha_qdevice.certified"]
+    asked = ["cmha_qnetd.authority", "cmha_qdevice.certified"]
     assert [name for name, *_ in master.asked] == asked
     assert device.asked_by == [("cmf", "AUTHORITY")] * 2
-
-
-def test_a_test_run_with_a_device_that_knows_nothing_of_cmha(on):
-    device = Device()
-    device.modules = []
-    certify, _ = on(device)
-    assert certify(test=True)["changes"] == {"h1": CHANGE, "h2": CHANGE}
-    assert device.asked_by == [("cmf", None)] * 2
-    assert device.modules == []
 
 
 def test_a_test_run_with_a_device_that_has_no_authority_any_more(on):
@@ -140,13 +115,6 @@ def test_a_test_run_with_a_device_that_has_no_authority_any_more(on):
     certify, _ = on(device)
     assert certify(test=True)["changes"] == {"h1": CHANGE, "h2": CHANGE}
     assert device.asked_by == [("cmf", "")] * 2
-
-
-def test_a_device_that_does_not_know_cmha_yet_gets_its_modules(on):
-    device = Device("h1", "h2")
-    device.modules = []
-    certify, _ = on(device)
-    assert certify()["result"] is True
 
 
 def test_a_device_that_does_not_sign(on):

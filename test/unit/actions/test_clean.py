@@ -22,7 +22,6 @@ def test_clean_unconfirmed_lists_the_steps_and_touches_nothing(clean, actions):
 def test_clean_where_it_is(clean, master, actions):
     promised = clean()["steps"]
     done = clean(confirm=True)
-    assert master.synced == [(["h1", "h2"], [])]
     assert actions == ["cmha_maintenance.enter h1", "cmha_corosync.stop h1+h2", "cmha.clean h1+h2"]
     assert (done["steps"], done["error"]) == (promised, None)
     assert done["next"].startswith(

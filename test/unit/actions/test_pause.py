@@ -134,7 +134,6 @@ def test_a_pause(pair, pause, master):
     assert [(each["by"], each["reason"], bool(each["since"])) for each in marks] == [
         ("bob", "x", True)
     ]
-    assert master.synced == [(["h1", "h2"], [])]
 
 
 def test_a_second_pause_keeps_the_first(paused, pause, actions):

@@ -1,14 +1,11 @@
 """Whom a run of cmha.recover asks, and what it learns from that."""
 
-from types import SimpleNamespace
-
 import pytest
 from masters import PAIR
 from situations import ACTIVE, LEFT_B, ONLINE, SILENT, STOPPED, down, pair
 
-from _cmha.actions import advice, life_signs
+from _cmha.actions import life_signs
 from _cmha.actions.recover_pair import Recovering
-from _cmha.checks.situation import Known
 
 
 @pytest.fixture
@@ -67,21 +64,6 @@ def test_served_clients_show_that_the_silent_host_has_the_service(ask, peer, is_
 def test_in_a_pause_served_clients_count_for_a_member_whose_minion_is_silent(ask, host, is_reached):
     _, known = ask(down(ONLINE, host, service={"unchecked": ("b",)}))
     assert known.is_reached is is_reached
-
-
-@pytest.mark.parametrize(("code", "hosts"), [("modules-outdated", ["h2"]), ("minion-silent", [])])
-def test_a_host_with_old_modules_is_synced_first(monkeypatch, code, hosts):
-    monkeypatch.setattr(advice, "recall", lambda *_: Known())
-    monkeypatch.setattr(Recovering, "seen", down(ONLINE, SILENT))
-    monkeypatch.setattr(Recovering, "look", lambda _: None)
-    report = {
-        "silent": {"h2": SimpleNamespace(code=code)},
-        "nodes": {"cms1": "online", "cms2": "silent"},
-    }
-    action, synced = Recovering({}, "east", PAIR, report), []
-    action.master = SimpleNamespace(sync=synced.extend)
-    action.prepare([], [])
-    assert synced == hosts
 
 
 @pytest.mark.parametrize(("is_shut_in", "asked"), [(True, "clients too"), (False, "hosts")])

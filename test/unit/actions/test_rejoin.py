@@ -63,7 +63,6 @@ def test_rejoin_confirmed(rejoin, out, master, actions):
         "cmha.verify h1+h2",
     ]
     assert ("crm_resource.wait", 6) in master.asked
-    assert master.synced == [(["h2"], [])]
     assert done["done"] == [
         "Corosync and Pacemaker run on h2, both nodes are online",
         "failures on cms2 are cleaned up",

@@ -133,19 +133,6 @@ def test_a_doubt_on_the_start_is_a_warning(stopped, monkeypatch, host, is_told):
     assert (done["error"], any("no driver" in each for each in done["notes"])) == (None, is_told)
 
 
-def test_a_host_without_the_new_function_is_synchronized(stopped, master):
-    read = stopped.answers["cmha_pause.read_notes"]
-    master.synced.clear()
-
-    def read_once_synced(*arguments):
-        if not master.synced:
-            raise HostError.of(Finding("modules-outdated", ERROR, "it is unknown"))
-        return read(*arguments)
-
-    stopped.answers["cmha_pause.read_notes"] = read_once_synced
-    assert (resume()["error"], stopped.where) == (None, ["cms2"])
-
-
 # --- a holder that has died ----------------------------------------------------------------------
 
 

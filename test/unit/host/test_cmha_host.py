@@ -133,7 +133,6 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "start_guard": {"is_on": None, "is_possible": True},
         "pillar": pure("pillar.site").digest(PILLAR),
         "time": 1000.0,
-        "code": "code of /ext",
         "nodename": "cms1",
         "platform": "Debian 12",
         "treated_as": None,

@@ -39,6 +39,7 @@ def cmha(beside, load_file, formula):
             salt={
                 "cp.cache_files": cached,
                 "crm.version": lambda: pacemaker,
+                "crm.export": dict,
                 "crm.feature_set": lambda: None,
                 "cmha_corosync.major": lambda default, known: major or default,
                 "cmha_corosync.version": lambda: corosync,
@@ -589,7 +590,7 @@ def test_data_keep_their_order_unless_they_are_to_be_sorted(cmha):
 
 def test_another_formulas_crm(cmha):
     minion = cmha("cms1", SITE)
-    del minion.__salt__["crm.feature_set"]
+    del minion.__salt__["crm.export"]
     found = minion.mapping({}, {})
     assert list(found) == ["error"]
     assert found["error"].startswith(

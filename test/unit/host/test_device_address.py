@@ -24,7 +24,7 @@ def address(load_file, tmp_path, names):
 def choose_address(load_file, address):
     """What the master calls."""
     salt = {f"device_address.{name}": getattr(address, name) for name in ("read", "choose", "keep")}
-    return load_file("_modules/cmha_qdevice.py", salt=salt).choose_address
+    return load_file("host/adapters.py", salt=salt).choose_address
 
 
 @pytest.mark.parametrize(

@@ -226,7 +226,6 @@ def test_a_master_that_takes_no_job(master):
         )
         for host in ("h1", "h2")
     }
-    master.Master({}).sync(["h1"])
 
 
 @pytest.fixture
@@ -322,72 +321,16 @@ def test_the_first_state_that_failed_is_named(master, states, said):
         master.Master({}).apply(["h1"], "cmha.host")
 
 
-# --- modules -------------------------------------------------------------------------------------
+# --- answers of another form ---------------------------------------------------------------------
 
-
-def fitness(code):
-    return facts.answer("cmha_host.fitness", code=code)
-
-
-OURS, OLD = (returned(fitness(code)) for code in ("ours", "old"))
-
-
-@pytest.mark.parametrize(
-    ("first", "synced"),
-    [
-        ({"h1": OURS, "h2": OURS}, False),
-        ({"h1": OURS, "h2": OLD}, True),
-        ({"h1": OURS, "h2": returned("'x' is not available.", 254)}, True),
-        ({"h1": OURS, "h2": returned({"code": "ours"})}, True),
-    ],
-)
-def test_modules_are_synced_only_where_they_differ(master, first, synced):
-    now = dict.fromkeys(("h1", "h2"), OURS)
-    client = master.hear(first, *([{}, now] if synced else []))
-    assert master.fitness(OPTS, ["h1", "h2"], "ours") == dict.fromkeys(now, fitness("ours"))
-    functions = [job[1] for job in client.jobs]
-    sync = [f"saltutil.sync_{kind}" for kind in ("utils", "modules", "states", "beacons")]
-    asked = "cmha_host.fitness"
-    assert functions == ([asked, sync, asked] if synced else [asked])
-
-
-def everything(code):
-    whole = facts.answer("cmha_look.everything")
-    return {**whole, "fitness": {**whole["fitness"], "code": code}}
-
-
-def test_all_is_asked_at_once_where_that_is_meant(master):
-    old, ours = (returned(everything(code)) for code in ("old", "ours"))
-    client = master.hear({"h1": old}, {}, {"h1": ours})
-    answers = master.fitness(OPTS, ["h1"], "ours", "cmha.host")
-    assert answers["h1"]["fitness"]["code"] == "ours"
-    asked = [job[1:3] for job in client.jobs if isinstance(job[1], str)]
-    assert asked == [("cmha_look.everything", ("cmha.host",))] * 2
-
-
-def test_who_acts_gives_a_host_the_function_that_it_lacks(master):
-    """The master may have been updated since, and in the middle of a failover it is too late to say so."""
-    lacks = returned("'m.f' is not available.", 254)
-    client = master.hear({"h1": returned(1), "h2": lacks}, {}, {"h2": returned(2)})
-    assert master.Master(OPTS).need(["h1", "h2"], "m.f", 7) == {"h1": 1, "h2": 2}
-    assert [job[0] for job in client.jobs] == [["h1", "h2"], ["h2"], ["h2"]]
-    master.hear({"h1": lacks}, {}, {"h1": lacks})
-    with pytest.raises(master.HostError, match="^h1 doesn't have the Salt function m.f yet"):
-        master.Master(OPTS).need(["h1"], "m.f")
-
-
-@pytest.mark.parametrize(("first", "synced"), [(OURS, False), (OLD, True)])
-def test_a_silent_host_is_asked_once(master, first, synced):
-    client = master.hear({"h1": first}, *([{}, {"h1": OURS}] if synced else []))
-    answers = master.fitness(OPTS, ["h1", "h2"], "ours")
-    assert (answers["h1"], str(answers["h2"])) == (fitness("ours"), SILENT.replace("h1", "h2"))
-    assert [job[0] for job in client.jobs] == [["h1", "h2"], *([["h1"]] * 2 if synced else [])]
+FITNESS = facts.answer("cmha_host.fitness")
+OURS = returned(FITNESS)
 
 
 def test_an_answer_of_another_shape_is_one_line_of_that_host(master):
     master.hear({"h1": OURS, "h2": returned({"code": "ours"})})
     answers = master.ask(OPTS, ["h1", "h2"], "cmha_host.fitness")
-    assert answers["h1"] == fitness("ours")
+    assert answers["h1"] == FITNESS
     assert isinstance(answers["h2"], master.HostError)
     assert str(answers["h2"]) == (
         "h2 seems to have modules of a different cmha version, because cmha_host.fitness returned an "
@@ -432,13 +375,6 @@ def test_what_reads_files_or_pillar_is_told_the_environment(master, opts, named)
     asks.ask(["cms1"], "crm.running")
     given = [options["kwarg"] for *_, options in client.jobs]
     assert given == [named, {**named, "test": True}, {}]
-
-
-def test_modules_are_synced_from_the_environment(master):
-    client = master.hear()
-    master.Master({"saltenv": "prod"}).sync(["cms1"])
-    master.Master({}).sync(["cms1"])
-    assert [job[2] for job in client.jobs] == [[["prod"]] * 4, [[]] * 4]
 
 
 # --- hosts that are busy with other states -------------------------------------------------------
@@ -571,7 +507,8 @@ def test_a_look_that_does_not_end_is_not_waited_for(master, monkeypatch):
         over.wait(30)
 
     client = SimpleNamespace(cmd_cli=cmd_cli, returners={})
-    monkeypatch.setitem(master._LONGEST_LOOK, "cmha_host.digest", 0.05)
+    quick = master.QUESTIONS["cmha_host.digest"]._replace(longest=0.05)
+    monkeypatch.setitem(master.QUESTIONS, "cmha_host.digest", quick)
     monkeypatch.setattr(
         master.salt_internals, "local_client", lambda opts: contextlib.nullcontext(client)
     )
@@ -580,27 +517,6 @@ def test_a_look_that_does_not_end_is_not_waited_for(master, monkeypatch):
     over.set()
     assert str(answers["h1"]).startswith("h1 is still running cmha_host.digest after")
     assert answers["h2"] == "well"
-
-
-def test_a_host_that_takes_modules_in_for_too_long_is_late(master, monkeypatch):
-    """The others go on with theirs."""
-    monkeypatch.setattr(master.Master, "sync", lambda self, hosts: ["h2"])
-    master.hear({"h1": OLD, "h2": OLD}, {"h1": OURS})
-    answers = master.fitness(OPTS, ["h1", "h2"], "ours")
-    assert answers["h1"] == fitness("ours")
-    assert master.is_late(answers["h2"])
-
-
-@pytest.mark.parametrize(
-    ("function", "how", "longest"),
-    [
-        ("state.apply", {}, None),  # an installation takes as long as it takes
-        ("state.apply", {"kwarg": {"test": True}}, 300),
-        (["saltutil.sync_utils"], {}, 300),
-    ],
-)
-def test_only_who_changes_nothing_has_a_limit(master, function, how, longest):
-    assert master._longest(function, how) == longest
 
 
 def test_a_job_that_breaks_off_says_why(master, monkeypatch):

@@ -80,5 +80,5 @@ def test_whether_a_master_has_what_it_serves(served, opts, roots, tmp_path):
     assert served.code(opts) == (of_hosts, True)
     (roots / "_runners/cmha.py").write_text("A = 1")  # hosts don't get it
     assert served.code(opts) == (of_hosts, False)
-    (roots / "_utils/a.py").write_text("A = 2")
+    (roots / "_utils/cmha_a.py").write_text("A = 2")
     assert served.code(opts)[0] != of_hosts

@@ -1,6 +1,7 @@
 """The library as a package: what uses it, and how a running process gets new code."""
 
-import ast
+import importlib
+import inspect
 import os
 import re
 import shutil
@@ -9,6 +10,8 @@ import sys
 import textwrap
 
 import pytest
+
+from _cmha.questions.table import DOOR, QUESTIONS
 
 DOORS = ("_beacons", "_modules", "_output", "_runners", "_states")
 
@@ -26,26 +29,37 @@ def test_the_hosts_side_calls_itself_by_imports(formula):
             assert not re.findall(rf"""salt_*\[\s*f?["']({own})\.""", path.read_text()), path
 
 
-def test_what_the_master_and_templates_call_is_a_documented_function(formula):
-    def functions(path):
-        body = ast.parse(path.read_text()).body
-        return {f"{path.stem}.{it.name}": it for it in body if isinstance(it, ast.FunctionDef)}
+def test_each_question_has_its_function_and_its_environment():
+    for name, question in QUESTIONS.items():
+        module, _, function = question.function.rpartition(".")
+        answers = getattr(importlib.import_module(f"_cmha.host.{module}"), function)
+        # else it would answer from the host's own environment
+        assert ("pillarenv" in inspect.signature(answers).parameters) == question.has_environment, (
+            name
+        )
 
-    offered = {
-        name: it for path in formula.glob("_modules/*.py") for name, it in functions(path).items()
-    }
-    own = {name for path in formula.glob("_utils/_cmha/host/*/*.py") for name in functions(path)}
+
+def test_the_table_has_the_questions_that_are_asked_and_no_others(formula):
+    own = {path.stem for path in formula.glob("_utils/_cmha/host/*/*.py")}
+    own |= {name.partition(".")[0] for name in QUESTIONS}
     patterns = ("_utils/_cmha/actions/*.py", "_utils/_cmha/master/*.py", "cmha/*.sls")
-    text = "".join(path.read_text() for each in patterns for path in formula.glob(each))
-    called = own & set(re.findall(r"""["'](\w+\.\w+)["']""", text))
-    assert "cmha_host.health" in called
-    assert not called - set(offered), "write a thin function into _modules/"
-    assert all("CLI Example" in ast.get_docstring(offered[name]) for name in called)
+    paths = [formula / "_utils/_cmha/host/adapters.py"]
+    paths += [path for each in patterns for path in formula.glob(each)]
+    text = "".join(path.read_text() for path in paths)
+    found = re.findall(r"""["'](\w+)\.(\w+)["']""", text)
+    asked = {f"{module}.{function}" for module, function in found if module in own}
+    assert asked - {DOOR} == set(QUESTIONS)
+
+
+def test_a_master_that_is_half_synced_says_so(load_file, monkeypatch):
+    monkeypatch.setattr("_cmha.util.release.VERSION", "202701-3")
+    with pytest.raises(ImportError, match="library of 202701-3; run salt-run saltutil.sync_all$"):
+        load_file("_runners/cmha.py")
 
 
 def test_each_door_refreshes_the_package_before_it_imports_from_it(doors):
     importing = [path for path in doors if re.search(r"^ *from _cmha", path.read_text(), re.M)]
-    assert len(importing) > 30
+    assert len(importing) > 20
     for path in importing:
         assert "_cmha.refresh()" in path.read_text().partition("from _cmha")[0], path
 

@@ -10,6 +10,8 @@ import drift
 import pytest
 import yaml
 
+from _cmha.questions.table import QUESTIONS
+
 
 @pytest.fixture(scope="module")
 def leaves(pure):
@@ -322,6 +324,9 @@ def test_every_function_and_file_that_is_named_is_there(formula, docs):
     for folder, module, alias in set(SECOND_NAME.findall("\n".join(texts.values()))):
         path = formula / "_utils" / folder.replace(".", "/") / f"{module}.py"
         rooms_.setdefault(alias, set()).update(names_in(path))
+    for question in QUESTIONS:
+        room, _, name = question.partition(".")
+        rooms_.setdefault(room, set()).add(name)
     lost = []
     for path, text in {**texts, **docs}.items():
         for room, name in re.findall(r"`(\w+)\.(\w+)[`(]", text):
@@ -624,37 +629,6 @@ def test_every_fact_of_a_host_is_described(formula, name):
     text = (formula / "_utils/_cmha/util/host_facts.py").read_text()
     fields = text.split(f"class {name}(")[1].partition("\n\n")[0].splitlines()
     assert [line for line in fields if re.match(r"    \w+: [^#]*$", line)] == []
-
-
-def test_every_answer_of_a_host_is_described(pure, formula):
-    """Its type or each field, where people look for it: ``salt '*' sys.doc cmha_host``."""
-    tree = ast.parse((formula / "_modules/cmha_host.py").read_text())
-    described = {each.name: ast.get_docstring(each) for each in tree.body if hasattr(each, "args")}
-    for function, shape in pure("master.answers").SHAPES.items():
-        module, _, name = function.partition(".")
-        if module == "cmha_host" and name != "plan":
-            words = [name.title()] if hasattr(pure("util.host_facts"), name.title()) else shape
-            missing = [word for word in words if f"``{word}``" not in described[name]]
-            assert not missing, f"write into the docstring of {function}"
-
-
-def test_hosts_are_asked_with_the_masters_environment(formula):
-    """Else one that compiles pillar anew, or reads the formula's files, answers from its own."""
-    text = (formula / "_utils/_cmha/master/client.py").read_text()
-    told = set(
-        re.findall(r'"(\w+\.\w+)"', text.partition("_IN_AN_ENVIRONMENT = (")[2].partition(")")[0])
-    )
-    asked = "".join(path.read_text() for path in formula.glob("_utils/_cmha/**/*.py"))
-    missing = [
-        f"{path.stem}.{each.name}"
-        for path in formula.glob("_modules/*.py")
-        for each in ast.parse(path.read_text()).body
-        if isinstance(each, ast.FunctionDef)
-        and "pillarenv" in {argument.arg for argument in each.args.args}
-        and f'"{path.stem}.{each.name}"' in asked
-        and f"{path.stem}.{each.name}" not in told
-    ]
-    assert not missing, "write into _IN_AN_ENVIRONMENT of _utils/_cmha/master/client.py"
 
 
 def test_every_release_is_documented(formula_yaml, docs, formula):

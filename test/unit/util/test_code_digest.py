@@ -18,21 +18,21 @@ def synced(tmp_path):
     """What Salt has synced to a directory."""
     for kind in ("utils", "modules", "states", "beacons", "output"):
         (tmp_path / kind).mkdir()
-        (tmp_path / kind / "a.py").write_text(kind)
+        (tmp_path / kind / "cmha_a.py").write_text(kind)
     return tmp_path
 
 
 def test_the_same_modules_have_the_same_digest(code, synced):
     digest = code.synced(str(synced))
     (synced / "modules" / "__pycache__").mkdir()
-    (synced / "output" / "a.py").write_text("no host needs it")
+    (synced / "output" / "cmha_a.py").write_text("no host needs it")
     assert code.synced(str(synced)) == digest
 
 
 def test_what_a_master_serves_has_the_digest_of_what_hosts_get(code, synced, tmp_path):
     paths = []
     for kind in code.KINDS:
-        served = tmp_path / "roots" / f"_{kind}" / "a.py"
+        served = tmp_path / "roots" / f"_{kind}" / "cmha_a.py"
         served.parent.mkdir(parents=True)
         served.write_text(kind)
         paths.insert(0, str(served))
@@ -40,22 +40,34 @@ def test_what_a_master_serves_has_the_digest_of_what_hosts_get(code, synced, tmp
     assert code.digest(paths[1:]) != code.synced(str(synced))
 
 
+def test_a_sites_own_modules_make_no_difference(code, synced):
+    """Else each command would sync a host that has modules of two environments."""
+    before = code.synced(str(synced))
+    (synced / "modules/hadoop.py").write_text("")
+    assert code.synced(str(synced)) == before
+
+
+def test_each_module_of_the_formula_counts(code, formula):
+    paths = [str(path) for path in formula.glob("_*/**/*.py")]
+    assert code.of_modules(paths) == code.digest(paths)
+
+
 def test_some_kinds_alone(code, synced):
     some = code.synced(str(synced), ("utils", "states"))
-    (synced / "modules" / "a.py").write_text("another")
+    (synced / "modules" / "cmha_a.py").write_text("another")
     assert code.synced(str(synced), ("utils", "states")) == some != code.synced(str(synced))
 
 
 @pytest.mark.parametrize("kind", ["utils", "modules", "states", "beacons"])
 @pytest.mark.parametrize("change", ["content", "name", "more", "less"])
 def test_other_modules_have_another_digest(code, synced, kind, change):
-    before, path = code.synced(str(synced)), synced / kind / "a.py"
+    before, path = code.synced(str(synced)), synced / kind / "cmha_a.py"
     if change == "content":
         path.write_text("another")
     elif change == "name":
-        path.rename(synced / kind / "b.py")
+        path.rename(synced / kind / "cmha_b.py")
     elif change == "more":
-        (synced / kind / "b.py").write_text("")
+        (synced / kind / "cmha_b.py").write_text("")
     else:
         path.unlink()
     assert code.synced(str(synced)) != before

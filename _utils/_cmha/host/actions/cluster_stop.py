@@ -21,7 +21,7 @@ from _cmha.host.system import cmha_bounded
 _PEERS_EPOCH = "cmha-peer-stopped-1"
 
 
-def stop(force: bool) -> bool:
+def stop(force: bool = False) -> bool:
     """``force``: the caller sees to the peer."""
     if cmha_sbd.running() and crm.running() and not cmha_corosync.two_node():
         status = crm.status()

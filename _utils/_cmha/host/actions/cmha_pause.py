@@ -82,7 +82,7 @@ def read_notes() -> pause_mark.Notes:
     return pause_mark.decode_notes(mark.value if mark else "")
 
 
-def note_change(node: str | None) -> bool:
+def note_change(node: str | None = None) -> bool:
     """In the mark of the pause, if there is one. ``node`` becomes the holder."""
     mark = holder.find_mark(crm.query())
     if not mark or mark.name != PAUSE_MARK:

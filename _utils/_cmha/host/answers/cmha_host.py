@@ -66,7 +66,6 @@ from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import api_login, spelling
 from _cmha.pillar import platform as cmha_platform
 from _cmha.pillar import site as cmha_site
-from _cmha.util import code_digest as cmha_code
 from _cmha.util import commands as cmha_advice
 from _cmha.util import findings, refused_logins, salt_internals
 from _cmha.util.findings import WARNING, Finding
@@ -118,7 +117,6 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
     return {
         "pillar": cmha_site.digest(pillar),
         "time": now,
-        "code": cmha_code.synced(__opts__["extension_modules"]),
         "nodename": os.uname().nodename,
         "platform": cmha["platform"],
         "treated_as": cmha["treated_as"],

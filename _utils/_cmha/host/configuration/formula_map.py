@@ -226,7 +226,7 @@ def _alert(defaults):
 
 def _need_own_crm():
     """Other formulas have a module of this name, too. Where cmha's own is there, Salt loads that."""
-    if "crm.feature_set" not in __salt__:
+    if "crm.export" not in __salt__:
         raise CommandExecutionError(
             f"{__grains__['id']}: the module crm on this host isn't cmha's; to install cmha's module, run "
             f"salt '{__grains__['id']}' saltutil.sync_all. See docs/platforms.md, Another module crm"
