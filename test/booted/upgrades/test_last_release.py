@@ -1,10 +1,13 @@
-"""A running pair goes from the last release of cmha to this checkout, and back: docs/operations.md. Nothing
-of the service is touched. The tests tell one story, in their order."""
+"""A running pair goes from the last release of cmha to this checkout, and back: docs/operations.md. That
+touches nothing of the service, and healing works all the while. The tests tell one story, in their order."""
 
+import healing
+import live_faults
 import pytest
 import releases
 from cmhalab.settings import FORMULA_ON_MASTER
 from day_two import KEY_FILE, applied, cms_alone, it_is_good, orchestrated
+from labs import CMS
 from older_formula import ON_MASTER, serve
 from upgrading import built_by, highstates, it_fails_over, server, sync, untouched
 
@@ -12,7 +15,23 @@ from upgrading import built_by, highstates, it_fails_over, server, sync, untouch
 @pytest.fixture(scope="module")
 def lab(ready):
     with built_by(releases.LAST, "last") as lab:
+        site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+        lab.write_pillar(site.replace("site: lab", f"self_heal: {healing.SECONDS}s\n  site: lab"))
+        highstates(lab)
         yield lab
+
+
+def has_todays_modules(lab):
+    return {host: bool(said) for host, said in lab.salt(CMS, "sys.doc", "cmha_host.ask").items()}
+
+
+def it_heals(lab):
+    """The healers are restarted first, and so run the code that was synced last."""
+    here, there = healing.begin(lab, "cms")
+    with live_faults.during(lab, live_faults.NO_DATABASE, here):
+        healing.is_started_on(lab, "cms", there)
+    healing.begin(lab, "cms")
+    lab.run("activity.py")
 
 
 def test_status_is_right_before_anything_is_synchronised(lab):
@@ -25,12 +44,27 @@ def test_status_is_right_with_the_master_alone_synchronised(lab):
     with untouched(lab):
         lab.on("master", "salt-run", "saltutil.sync_all")
         it_is_good(lab)
+    assert has_todays_modules(lab) == {"cms1": False, "cms2": False}
 
 
-def test_highstates_are_safe_before_the_hosts_are_synchronised(lab):
+def test_healing_works_with_one_host_synchronised(lab):
+    lab.salt(["cms1"], "saltutil.sync_all")
+    for _ in CMS:
+        it_heals(lab)
+
+
+def test_healing_works_after_a_highstate_of_the_other_host(lab):
+    with untouched(lab):
+        assert all(each["result"] for each in lab.state(["cms2"])["cms2"].values())
+    for _ in CMS:
+        it_heals(lab)
+
+
+def test_healing_works_after_both_highstates(lab):
     with untouched(lab):
         highstates(lab)
         it_is_good(lab)
+    it_heals(lab)
 
 
 def test_the_orchestration_brings_a_key_and_then_restarts_nothing(lab):
@@ -54,6 +88,22 @@ def test_the_way_back_restarts_nothing(lab):
         serve(lab, ON_MASTER)
         sync(lab)
         assert orchestrated(lab).restarted == {}
+        lab.on(
+            "cms1", "cibadmin", "--delete", "--xpath", "//cluster_property_set[@id='cmha-record']"
+        )
         it_is_good(lab)
     it_fails_over(lab)
     assert lab.runner("cmha.history")[0] == 0
+
+
+def test_a_master_with_only_the_new_runner_says_so(lab):
+    serve(lab, FORMULA_ON_MASTER)
+    lab.on("master", "salt-run", "saltutil.sync_runners")
+    said = lab.on("master", "sh", "-c", "salt-run cmha.status 2>&1", check=False)
+    assert "run salt-run saltutil.sync_all" in said and "Traceback" not in said, said
+
+
+def test_a_failover_syncs_the_hosts_by_itself(lab):
+    lab.on("master", "salt-run", "saltutil.sync_all")
+    it_fails_over(lab)
+    assert has_todays_modules(lab) == {"cms1": True, "cms2": True}

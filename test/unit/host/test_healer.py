@@ -551,9 +551,9 @@ def test_a_tool_that_is_late_is_killed_with_what_it_has_started(monkeypatch):
     monkeypatch.setattr(heal_tools, "_TOOL_SECONDS", 0.2)
     killed = []
     monkeypatch.setattr(
-        heal_tools.os,
+        heal_tools.programs.os,
         "killpg",
-        lambda *words, usual=heal_tools.os.killpg: killed.append(usual(*words)),
+        lambda *words, usual=heal_tools.programs.os.killpg: killed.append(usual(*words)),
     )
     with pytest.raises(subprocess.TimeoutExpired):
         heal_tools.run("sh", "-c", "sleep 600 & wait")
