@@ -101,7 +101,12 @@ def test_a_minion_plans_by_the_files_of_the_environment(master, minions):
     synced = ask.run("saltutil.sync_all", "saltenv=prod", minion_tgt="cms1")
     assert "modules.cmha_host" in synced.data["modules"]
     done = ask.run(
-        "cmha_host.pending", "planned=True", "saltenv=prod", "pillarenv=prod", minion_tgt="cms1"
+        "cmha_host.ask",
+        "cmha_host.pending",
+        "planned=True",
+        "saltenv=prod",
+        "pillarenv=prod",
+        minion_tgt="cms1",
     )
     assert isinstance(done.data, dict), done.data
     assert done.data["running"] is False

@@ -2,6 +2,7 @@
 
 import os
 import re
+from functools import partial
 
 import pytest
 from salt.exceptions import CommandExecutionError
@@ -72,11 +73,11 @@ def forget_service(cib_file):
 @pytest.mark.parametrize("mode", MODES)
 def test_the_holder_comes_and_goes_with_its_mark(started, salt_modules, probes, mode):
     begin, arguments, end, stored = MODES[mode]
-    salt_modules[begin](*arguments)
+    salt_modules["cmha_host.ask"](begin, *arguments)
     mark = holder.find_mark(started.text())
     assert (mark.value, mark.holder) == (stored, "cms2")
     assert pause_mark.in_force(started.text()) == (PAUSE if mode == "pause" else None)
-    salt_modules[end]()
+    salt_modules["cmha_host.ask"](end)
     assert (re.findall("holder|maintenance", started.text()), probes) == ([], [])
 
 
@@ -85,9 +86,9 @@ def test_a_stopped_service_is_probed_when_nobody_may_start_it_any_more(
     started, salt_modules, probes, mode
 ):
     begin, arguments, end, _ = MODES[mode]
-    salt_modules[begin](*arguments)
+    salt_modules["cmha_host.ask"](begin, *arguments)
     forget_service(started)
-    salt_modules[end]()
+    salt_modules["cmha_host.ask"](end)
     assert [(node, mark.holder) for node, mark in probes] == [("cms2", None)]
     assert "maintenance" not in started.text()
 
@@ -115,7 +116,9 @@ def test_an_orchestration_adds_the_holder_to_the_mark_of_an_earlier_release(star
 def test_a_resume_does_not_end_a_pause_that_has_stopped_the_service_again(
     started, salt_modules, probes
 ):
-    begin, end = (salt_modules[f"cmha_pause.{each}"] for each in ("begin", "end"))
+    begin, end = (
+        partial(salt_modules["cmha_host.ask"], f"cmha_pause.{each}") for each in ("begin", "end")
+    )
     begin(pause_mark.with_stop(MARK, "1"))
     begin(pause_mark.with_stop(pause_mark.encode("bob", "", None), "2"))
     with pytest.raises(CommandExecutionError, match="meanwhile"):

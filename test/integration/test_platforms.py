@@ -404,9 +404,9 @@ def test_no_diff_shows_a_login_in_the_new_corosync_conf(minion, login, is_hidden
 def test_the_runners_module_knows_the_same_platforms(minion, tmp_path):
     (tmp_path / "top.sls").write_text("{base: {'*': [cmha]}}")
     (tmp_path / "cmha.sls").write_text(yaml.safe_dump({"cmha": SITE}))
-    assert minion(reports("debian-12")[0])["cmha_host.pending"]()["running"] is False
+    assert minion(reports("debian-12")[0])["cmha_host.ask"]("cmha_host.pending")["running"] is False
     with pytest.raises(CommandExecutionError, match="the platform of cms1 isn't supported"):
-        minion({**reports("rhel-6")[0], "osmajorrelease": 5})["cmha_host.pending"]()
+        minion({**reports("rhel-6")[0], "osmajorrelease": 5})["cmha_host.ask"]("cmha_host.pending")
 
 
 @pytest.mark.parametrize(

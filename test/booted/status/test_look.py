@@ -44,7 +44,7 @@ def test_the_unit_tests_hosts_answer_as_real_ones_do(lab):
     [("cmha_causes.causes", ()), ("cmha_host.plan", ())],
 )
 def test_so_they_do_when_asked_for_one_thing(lab, function, arguments):
-    real = lab.salt(["cms1"], function, *arguments)["cms1"]
+    real = lab.ask(["cms1"], function, *arguments)["cms1"]
     assert sorted(real) == sorted(facts.answer(function))
 
 

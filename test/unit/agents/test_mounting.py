@@ -243,7 +243,8 @@ def test_systemd_tells_a_failure_at_boot_from_a_persons_umount(
 ):
     names = ("LoadState", "ActiveState", "ActiveEnterTimestampMonotonic")
     said = "\n".join(map("=".join, zip(names, shown.split())))
-    monkeypatch.setattr(mounting.subprocess, "check_output", lambda *_, **__: said)
+    done = mounting.subprocess.CompletedProcess([], 0, said)
+    monkeypatch.setattr(mounting.programs, "run", lambda *_: done)
     assert not mounting.has_failed_at_boot(HostFiles(str(tmp_path)), "/a")
     (tmp_path / "run/systemd/system").mkdir(parents=True)
     assert mounting.has_failed_at_boot(HostFiles(str(tmp_path)), "/a") == has_failed
