@@ -22,9 +22,16 @@ DECLARED = {
 
 
 @pytest.fixture
-def crm(salt_modules, cib_file):
-    """The module, as Salt's loader has it."""
-    return lambda function, *args, **kwargs: salt_modules[f"crm.{function}"](*args, **kwargs)
+def crm(salt_modules, library, cib_file):
+    """The module, as Salt's loader has it; and what only the library has."""
+
+    def call(function, *arguments, **named):
+        name = f"crm.{function}"
+        if name in salt_modules:
+            return salt_modules[name](*arguments, **named)
+        return library(name, *arguments, **named)
+
+    return call
 
 
 @pytest.fixture
