@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from _cmha.checks import pause, service_state, status_service
+from _cmha.checks import pause, service_state, standby, status_service
 from _cmha.checks.service_state import Phase
 from _cmha.pacemaker import crm_mon
 from _cmha.util.findings import ERROR, Finding
@@ -16,13 +16,10 @@ from _cmha.util.findings import ERROR, Finding
 Pair = Mapping[str, Any]
 Report = Mapping[str, Any]
 
-# The word for preflight:skip, which it shares with the checks of the agent's connection
-ITEM = "server"
-
 
 def with_servers(pair: Pair, site: Mapping[str, Any]) -> dict[str, Any]:
     """A pair's outline with ``servers``, the pairs of its site that its roles depend on."""
-    needs_one = pair["role"] == "agent" and ITEM not in pair.get("skipped", ())
+    needs_one = pair["role"] == "agent" and standby.SERVER_ITEM not in pair.get("skipped", ())
     servers = [each for each in site["pairs"] if needs_one and each["role"] == "server"]
     return {**pair, "servers": servers} if servers else dict(pair)
 

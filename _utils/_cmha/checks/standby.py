@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, cast
 
-from _cmha.checks import roles, site_server
+from _cmha.checks import roles
 from _cmha.cloudera import database as scm_database
 from _cmha.cloudera import fitness, needs_agent
 from _cmha.cloudera.inspected_host import Host
@@ -19,8 +19,10 @@ Pair = Mapping[str, Any]
 Report = Mapping[str, Any]
 Facts = Mapping[str, ClouderaFacts]  # by minion id
 
+# The word for preflight:skip that the server's state shares with the checks of the agent's connection
+SERVER_ITEM = "server"
 # By a finding's code, the word in preflight:skip that ends its check
-_ITEMS = {**{item.code: item.name for item in fitness.ITEMS}, "server-down": site_server.ITEM}
+_ITEMS = {**{item.code: item.name for item in fitness.ITEMS}, "server-down": SERVER_ITEM}
 # These stop a pair that has no cluster yet, also where its service already runs on one host
 _LOSE_DATA = ("data-not-shared", "store-not-watched", "disk-in-fstab")
 
