@@ -160,7 +160,7 @@ def mapping(defaults, platforms, pillar=None):
     alerts.
 
     If pillar is invalid or the platform is unknown, the mapping has the key ``error`` in their place, a
-    message that names the pillar path; and perhaps ``mistakes``, the same as findings.
+    message that names the pillar path; and ``mistakes``, the same as findings.
 
     CLI Example: ``salt '*' cmha.mapping "$(cat defaults.json)" "$(cat platforms.json)"``
     """

@@ -4,6 +4,7 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.checks import host_findings
 from _cmha.host.answers import crm_forecast
 
 
@@ -60,9 +61,9 @@ def unfenced(node):
     node
         The node's name.
 
-    Returns a list of lines; it is empty if a responding device can fence the node. Raises
+    Returns a list of findings; it is empty if a responding device can fence the node. Raises
     ``CommandExecutionError`` when no cluster answers here.
 
     CLI Example: ``salt cms1 crm_forecast.unfenced cms2``
     """
-    return [str(line) for line in crm_forecast.unfenced(node)]
+    return host_findings.to_json(crm_forecast.unfenced(node))

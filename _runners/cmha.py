@@ -39,8 +39,7 @@ from _cmha.master import lookup as cmha_known
 from _cmha.master import site_cache as cmha_memory
 from _cmha.pillar import selection as cmha_only
 from _cmha.pillar import site_list as cmha_sites
-from _cmha.util import advised, printable, release, salt_internals
-from _cmha.util.advised import Advised
+from _cmha.util import printable, release, salt_internals
 from _cmha.util.findings import ERROR, Finding, lines, summarize
 
 log = logging.getLogger(__name__)
@@ -107,18 +106,18 @@ def _typed(function):
         pair = _pair_in_place_of_site(function.__name__, known, positional, named)
         if pair:
             positional, named = (), {**named, "pair": pair}
-        line = cmha_typed.misunderstood(function.__name__, known, needed, positional, named)
+        wrong = cmha_typed.misunderstood(function.__name__, known, needed, positional, named)
         typed = cmha_typed.verbatim(
             __opts__, function.__name__, known, {**dict(zip(known, positional)), **named}
         )
         # what is a flag of one command may be a name for another
         texts = [name for name, each in own.parameters.items() if each.default is None]
-        line = line or twice or cmha_typed.mistyped(typed, texts)
-        if not line and "site" not in named:
+        wrong = wrong or twice or cmha_typed.mistyped(typed, texts)
+        if not wrong and "site" not in named:
             unnamed = dict(zip(known, positional))
-            line = cmha_typed.misplaced(unnamed, known, lambda: cmha_memory.recall(__opts__))
-        if line:
-            return _bad_argument(function.__name__, line)
+            wrong = cmha_typed.misplaced(unnamed, known, lambda: cmha_memory.recall(__opts__))
+        if wrong:
+            return _refused(function.__name__, wrong)
         if pair and "confirm" in known and typed.get("site") is None:
             opts = _opts(typed.get("saltenv"), typed.get("pillarenv"))
             unclear = dispatch.why_site_is_needed(opts, pair)
@@ -272,8 +271,8 @@ def orchestrate(*_, **__):
         salt-run state.orch cmha.orchestrate pillar='{cmha_only: {sites: [east], pair: cms}}'
     """
     terminal.prepare_exit(__opts__)
-    line = Advised("nothing was done", "did you mean salt-run state.orch cmha.orchestrate?")
-    return _with_exit_code(_bad_argument("preflight", line))
+    advice = "did you mean salt-run state.orch cmha.orchestrate?"
+    return _with_exit_code(_bad_argument("preflight", "nothing was done", advice))
 
 
 @_typed
@@ -475,11 +474,11 @@ def recover(  # noqa: PLR0917
         salt-run cmha.recover cms confirm=True
         salt-run cmha.recover site=east is_off=cms2 confirm=True
     """
-    wrong = confirm and cmha_typed.typed_null(__opts__, "recover", ("site", "pair"))
     if isinstance(is_off, bool) or isinstance(use, bool):
-        wrong = "is_off and use take the name of a node, as in is_off=cms2; nothing was done"
-    if wrong:
-        return _bad_argument("recover", wrong)
+        text = "is_off and use take the name of a node, as in is_off=cms2; nothing was done"
+        return _bad_argument("recover", text)
+    if confirm and (null := cmha_typed.typed_null(__opts__, "recover", ("site", "pair"))):
+        return _refused("recover", null)
     words = {"is_off": cmha_typed.split(is_off), "use": cmha_typed.split(use)}
     return dispatch.run_recovery(
         _opts(saltenv, pillarenv), site, cmha_typed.name(pair), confirm, **words
@@ -617,12 +616,11 @@ def resume(  # noqa: PLR0917
 
 def _on_site(opts, function, action, site, **options):
     """Unlike the other commands, these two never mean all sites."""
-    wrong = cmha_typed.typed_null(__opts__, function, ("pair",))
     if site is None:
         usage = f"salt-run cmha.{function} PAIR, or site=SITE for all pairs of a site"
-        wrong = f"pair is missing: {usage}; nothing was done"
-    if wrong:
-        return _bad_argument(function, wrong)
+        return _bad_argument(function, f"pair is missing: {usage}; nothing was done")
+    if null := cmha_typed.typed_null(__opts__, function, ("pair",)):
+        return _refused(function, null)
     return dispatch.run_on_site(opts, function, action, site, **options)
 
 
@@ -695,7 +693,7 @@ def patch(  # noqa: PLR0917
         wrong = [f"state is {state!r}, but must be the name of a state file; nothing was done"]
     null = confirm and cmha_typed.typed_null(__opts__, "patch", ("site", "pair", "state"))
     if null:
-        wrong = [null]
+        return _refused("patch", null)
     if wrong:
         return _bad_argument("patch", " ".join(wrong))
     options = cmha_patch.Options(state, reboot, back, confirm, tuple(cmha_typed.split(keep)))
@@ -851,11 +849,11 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys"):
     """
     if __opts__.get("__cli") != "salt-run":
         text = "keygen prints a secret, so only salt-run may call it"
-        return _bad_argument("keygen", Advised(text, "run salt-run cmha.keygen"))
+        return _bad_argument("keygen", text, "run salt-run cmha.keygen")
     try:
         print(cmha_key.made(major, gpg, gnupghome), end="", flush=True)
     except ValueError as error:
-        return _refused("keygen", advised.to_finding("keygen-failed", ERROR, str(error)))
+        return _refused("keygen", Finding("keygen-failed", ERROR, str(error)))
     return reports.make("keygen", 0)
 
 
@@ -885,7 +883,7 @@ def _explain(name):
     if name not in texts:
         near = difflib.get_close_matches(name, texts, 1)
         advice = f"did you mean {near[0]}?" if near else "salt-run cmha.help lists the commands"
-        return _bad_argument("help", Advised(f"cmha has no command {name}", advice))
+        return _bad_argument("help", f"cmha has no command {name}", advice)
     return reports.make("help", 0, version=release.VERSION, command=name, text=texts[name])
 
 
@@ -905,8 +903,8 @@ def _refused(function, finding):
     return reports.failure(function, finding)
 
 
-def _bad_argument(function, line):
-    return _refused(function, advised.to_finding("bad-argument", ERROR, line))
+def _bad_argument(function, text, advice=None):
+    return _refused(function, cmha_typed.bad_argument(text, advice))
 
 
 def _opts(saltenv, pillarenv):

@@ -94,7 +94,7 @@ def proven(name, devices, nodes=(), absent=(), purged=False):
             "comment": f"the cluster already has these fence devices: {', '.join(devices)}",
         }
     answering = [each for each, answer in answers.items() if answer["works"]]
-    others = [answer["why"] for answer in answers.values() if answer["works"] is None]
+    others = [answer["why"].line for answer in answers.values() if answer["works"] is None]
     said = [f"these fence devices answer: {', '.join(answering)}"] if answering else []
     return {
         **ret,

@@ -15,6 +15,7 @@ from _cmha.host.fencing import cmha_fencing
 from _cmha.host.pacemaker import crm
 from _cmha.host.sbd import sbd_devices
 from _cmha.pacemaker import cli as crm_commands
+from _cmha.util import findings
 
 _PAUSE = 1
 # Looks in a row by which a cluster that rests has found out where the resource runs
@@ -105,7 +106,7 @@ def entered_for_sbd(name):
         **ret,
         "result": None if __opts__["test"] else True,
         "changes": {"maintenance mode": {"old": "off", "new": "on"}},
-        "comment": f"maintenance mode is needed until fencing matches SBD's setup: {'; '.join(unsafe)}",
+        "comment": f"maintenance mode is needed until fencing matches SBD's setup: {findings.join(unsafe)}",
     }
 
 
@@ -141,7 +142,7 @@ def _left(name, why_not, with_sbd):
             return {
                 **ret,
                 "comment": "maintenance mode stays on until fencing matches SBD's setup: "
-                f"{'; '.join(unsafe)}",
+                f"{findings.join(unsafe)}",
             }
         changes = cmha_maintenance.leave()
     except CommandExecutionError as error:

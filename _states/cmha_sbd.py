@@ -10,6 +10,7 @@ _cmha.refresh()
 
 from _cmha.host.fencing import watchdog_timeout
 from _cmha.host.sbd import cmha_sbd, sbd_disk, watchdog
+from _cmha.util import findings
 
 
 def __virtual__():
@@ -38,7 +39,7 @@ def can_run(name, wanted):
         "name": name,
         "result": not wrong,
         "changes": {},
-        "comment": "; ".join(wrong) or "SBD's watchdog and disks are available on this host",
+        "comment": findings.join(wrong) or "SBD's watchdog and disks are available on this host",
     }
 
 
@@ -116,7 +117,7 @@ def disks_prepared(name, wanted, here=True):
     try:
         wrong = [why for disk in disks if (why := sbd_disk.unfit(disk, wanted))]
         if wrong:
-            return {**ret, "result": False, "comment": "; ".join(wrong)}
+            return {**ret, "result": False, "comment": findings.join(wrong)}
         new = [disk for disk in disks if sbd_disk.head(disk) is None]
         if not new:
             return ret

@@ -962,7 +962,7 @@ def test_why_it_runs_nowhere(cib_file, declare, of_cms1, declared, why):
     cib_file.path.write_text(nowhere)
     if declared:
         declare(declared)
-    found = of_cms1("crm_forecast.hindered", "cm")
+    found = of_cms1("crm_forecast.hindrances", "cm")
     assert len(found) == len(why)
     assert all(line.startswith(said) for line, said in zip(found, why))
 

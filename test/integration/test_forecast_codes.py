@@ -3,6 +3,8 @@
 import pytest
 from test_crm_forecast import FENCED, cib, meta, properties
 
+from _cmha.host.answers import crm_forecast
+
 BAN = {"locations": {"ban": {"rsc": "cm", "node": "cms2", "score": "-INFINITY"}}}
 
 
@@ -22,9 +24,8 @@ BAN = {"locations": {"ban": {"rsc": "cm", "node": "cms2", "score": "-INFINITY"}}
     ],
     ids=lambda value: value if isinstance(value, str) and "<" not in value else "",
 )
-def test_why_nobody_takes_over(cib_file, library, pure, xml, declared, code):  # noqa: PLR0917
+def test_why_nobody_takes_over(cib_file, salt_modules, pure, xml, declared, code):  # noqa: PLR0917
     cib_file.path.write_text(pure("cib.configuration").difference(xml, declared)["xml"] or xml)
-    foreseen = library("crm_forecast.survival", "cm", True)["cms1"]
-    (finding,), (line,) = foreseen["findings"], foreseen["why"]
-    assert (foreseen["takes_over"], finding["code"]) == (None, code)
-    assert line == "; ".join(filter(None, (finding["text"], finding["advice"])))
+    foreseen = salt_modules.run(crm_forecast.survival, "cm")["cms1"]
+    (finding,) = foreseen["why"]
+    assert (foreseen["takes_over"], finding.code) == (None, code)

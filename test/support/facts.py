@@ -6,6 +6,29 @@ A new field needs no value here: it is ``Lately``, and the master has to do with
 
 import copy
 
+# By the field of a host's answer, the code of a fault whose code no test cares for
+_USUAL_CODES = {
+    "hangs": "daemon-unreachable",
+    "recovers": "daemon-missing",
+    "unable": "service-cannot-start",
+    "why": "failover-blocked",
+    "unfenced": "cannot-fence",
+    "duel": "fence-race",
+    "drift": "pillar-drift",
+    "wrong": "pillar-invalid",
+}
+
+
+def sent(code, text, subject=None, advice=None):
+    """A finding as a host sends it."""
+    return {"code": code, "text": text, "advice": advice, "subject": subject}
+
+
+def faults(field, *said):
+    """The findings in a field of a host's health. A bare text stands for one with the field's usual code."""
+    return [sent(_USUAL_CODES[field], each) if isinstance(each, str) else each for each in said]
+
+
 PACKETS = {"link": 0, "key": "netmtu", "size": 1500, "largest": 1500, "mtu": 1500}
 FLAGS = dict.fromkeys(("standby", "maintenance", "pending", "unclean", "shutdown"), False)
 _NODE = {
@@ -120,13 +143,13 @@ _ANSWERS = {
         "in_our_maintenance": False,
         **dict.fromkeys(("lacks_crmsh", "cannot_hold"), False),
         **dict.fromkeys(("pacemaker_package", "test_mode", "stopped_by_hand")),
-        **{name: [] for name in ("rules_not_loaded", "findings", "rivals", "upgraders")},
+        **{name: [] for name in ("rules_not_loaded", "rivals", "upgraders")},
         "start_guard": {"is_on": True, "is_possible": True},
         "paused": None,
     },
     "cmha_host.health": {
-        "hangs": ["corosync hangs: it is stopped"],
-        "recovers": ["pacemaker-execd hangs: it is stopped"],
+        "hangs": [sent("daemon-stopped", "corosync hangs: it is stopped", "corosync")],
+        "recovers": faults("recovers", "pacemaker-execd hangs: it is stopped"),
         "corosync": True,
         "cluster": {
             "dc": "cms1",
@@ -179,24 +202,18 @@ _ANSWERS = {
         "api": None,
         "frozen": None,
         "frozen_pid": None,
-        "findings": [
-            {
-                "code": "daemon-stopped",
-                "text": "corosync hangs: it is stopped",
-                "advice": None,
-                "subject": "corosync",
-            }
-        ],
-        "unable": ["lsb:cloudera-scm-server can't be executed: /etc/init.d/cloudera-scm-server"],
-        "survival": {"cms1": {"takes_over": None, "why": ["cms2 is offline"]}},
+        "unable": faults(
+            "unable", "lsb:cloudera-scm-server can't be executed: /etc/init.d/cloudera-scm-server"
+        ),
+        "survival": {"cms1": {"takes_over": None, "why": faults("why", "cms2 is offline")}},
         "twice": [],
         "depends": [],
         "duel": [],
-        "unfenced": ["no fence device that answers can fence cms2"],
+        "unfenced": faults("unfenced", "no fence device that answers can fence cms2"),
         "unsure": None,
         "pillar": "0" * 64,
-        "wrong": None,
-        "drift": ["corosync.conf says totem.token 7000, pillar says None"],
+        "wrong": [],
+        "drift": faults("drift", "corosync.conf says totem.token 7000, pillar says None"),
         "at_boot": ["pacemaker"],
         "device": {"state": "Connected", "tls": True, "votes": True},
         "disks": {"/dev/disk/by-id/scsi-3600a0b80": "6f1c"},
@@ -285,7 +302,7 @@ _ANSWERS = {
     "crm.started": ["cms1"],
     "crm_forecast.after_move": ["cms2"],
     "crm_forecast.after_return": ["cms2"],
-    "crm_forecast.unfenced": ["no fence device can fence cms1"],
+    "crm_forecast.unfenced": faults("unfenced", "no fence device can fence cms1"),
     "cmha_qdevice.choose_address": {"old": None, "new": "192.0.2.30"},
     "network.ip_addrs": ["192.0.2.30"],
     "network.ip_addrs6": ["2001:db8::30"],
@@ -332,12 +349,22 @@ def answer(function, **changes):
 def health(cluster, **changes):
     """
     What a host says of whose pair nothing is wrong, but for the changes. ``cluster`` has what it says of its
-    cluster, but for what no test cares for; ``None`` where none runs.
+    cluster, but for what no test cares for; ``None`` where none runs. For faults, see ``faults``.
     """
     good = {**answer("cmha_host.health"), "pillar": None, "disks": {}, "pacemaker": None}
     quiet = {name: [] for name, value in good.items() if isinstance(value, list)}
     seen = cluster and {**good["cluster"], "fencings": [], **cluster}
-    return {**good, **quiet, "device": None, "cluster": seen, **changes}
+    return as_sent({**good, **quiet, "device": None, "cluster": seen, **changes})
+
+
+def as_sent(said):
+    """A host's health, with a finding in place of each bare text that stands for one."""
+    survival = {
+        node: {**each, "why": faults("why", *each["why"])}
+        for node, each in said["survival"].items()
+    }
+    fields = {field: faults(field, *said[field]) for field in _USUAL_CODES.keys() & said.keys()}
+    return {**said, **fields, "survival": survival}
 
 
 def functions():
@@ -362,11 +389,6 @@ NOTHING_WAITS = answer(
 def grains(minion):
     """Those of a host that is none."""
     return {"id": minion, "os_family": "Debian", "oscodename": "bookworm"}
-
-
-def sent(code, text, subject=None):
-    """The finding that a host sends beside a line."""
-    return {"code": code, "text": text, "advice": None, "subject": subject}
 
 
 def own_key(fingerprint, is_in_use=False):

@@ -61,7 +61,7 @@ class Pair:
             "crm_forecast.after_move": lambda host, _, node: [self.drawn_to or node],
             "crm_forecast.after_return": lambda host, _, node, cleared: self.then or self.where,
             "crm.started": lambda host, resource: self.where,
-            "crm_forecast.unfenced": lambda host, node: self.unfenced,
+            "crm_forecast.unfenced": lambda host, node: facts.faults("unfenced", *self.unfenced),
             "cmha_fencing.fence": self.fence,
             "cmha_fencing.confirm_off": self.told_off,
             "cmha_maintenance.status": lambda host: self.maintenance,
@@ -111,11 +111,15 @@ class Pair:
         }
         runs = self.services[host] == "running"
         hangs = self.hangs if host == "h2" else []
-        stopped = [line for line in hangs if line.endswith("it is stopped")]
+        hangs = [
+            facts.sent("daemon-stopped", line, line.split()[0])
+            if line.endswith("it is stopped")
+            else line
+            for line in hangs
+        ]
         return facts.health(
             cluster if host in self.running else None,
             hangs=hangs,
-            findings=[facts.sent("daemon-stopped", line, line.split()[0]) for line in stopped],
             service={"running": runs, "text": "", "every": 30, "owner": None},
             answers=runs,
             unable=self.unable.get(host, []),

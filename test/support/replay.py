@@ -17,7 +17,7 @@ import salt.loader
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
-from _cmha.checks import host_state, recovery, situation, status
+from _cmha.checks import host_findings, host_state, recovery, situation, status
 from _cmha.cib import configuration
 from _cmha.host.actions import heal_tools
 from _cmha.host.answers import cmha_seen, crm_forecast
@@ -147,7 +147,10 @@ class Replay:
         started = seen["cluster"]["resources"].get(SERVER, {}).get("started", [])
         hears = None if self.is_peer_lost else crm.hears(self.peer)
         return {
-            "survival": crm_forecast.survival(SERVER),
+            "survival": {
+                node: {**each, "why": host_findings.to_json(each["why"])}
+                for node, each in crm_forecast.survival(SERVER).items()
+            },
             "since": {node: configuration.since(seen["cib"], SERVER, node) for node in started},
             "ring": {"hears": hears, "missing_rules": []},
             "drift": cmha_fencing.unconfigured(seen["cib"]),

@@ -13,8 +13,6 @@ from _cmha.checks.site_server import with_servers
 from _cmha.master import arguments, lock, lookup, own_host
 from _cmha.master.client import HostError
 from _cmha.pillar import site_list
-from _cmha.util import advised
-from _cmha.util.advised import Advised
 from _cmha.util.findings import ERROR, Finding, join, read_warnings, to_warnings
 
 Opts = dict[str, Any]
@@ -38,9 +36,7 @@ def run_on_node(
     node = arguments.name(node)
     known, found = lookup.sought(opts, arguments.names(site), "node", node)
     if len({name for name, *_ in found}) == 1 < len(found):
-        return reports.failure(
-            kind, advised.to_finding("name-ambiguous", ERROR, arguments.ambiguous(node, found))
-        )
+        return reports.failure(kind, arguments.ambiguous(node, found))
     if len(found) != 1 or known.get("unsure"):
         return reports.failure(kind, *_why_not_one("node", node, known, found))
     ((name, pair, host),) = found
@@ -200,11 +196,8 @@ def run_recovery(
             names = [
                 node["id"] for pairs in found.values() for each in pairs for node in each["nodes"]
             ]
-            line = arguments.not_one("node", word, places, names)
             return reports.failure(
-                "recover",
-                *errors,
-                advised.to_finding("name-ambiguous" if places else "name-unknown", ERROR, line),
+                "recover", *errors, arguments.not_one("node", word, places, names)
             )
 
     def work(site: str) -> Iterator[tuple[str, dict[str, Any]]]:
@@ -297,17 +290,14 @@ def _outcomes(done: dict[str, dict[str, Any]]) -> list[dict[str, Any]]:
 def _why_not_one(what: str, name: object, known: dict[str, Any], found: list[Any]) -> list[Finding]:
     """Of a name that no site has, or several."""
     sites, others = [site for site, *_ in found], lookup.names(known, what)
-    line = arguments.not_one(what, name, sites, others)
+    why = arguments.not_one(what, name, sites, others)
     if len(sites) == 1:
         text = f"that site may have a {what} {name} too, as {sites[0]} has"
-        line = Advised(text, "name the site with site=NAME")
+        why = Finding("name-ambiguous", ERROR, text, "name the site with site=NAME")
     unreadable = [*known["hidden"], *known["seen_anyway"].values()]
     if unreadable and not others:  # of sites that nobody has found, there is nothing more to say
         return unreadable
-    return [
-        *unreadable,
-        advised.to_finding("name-ambiguous" if sites else "name-unknown", ERROR, line),
-    ]
+    return [*unreadable, why]
 
 
 def _entry(kind: str, action: Action, options: dict[str, Any]) -> tuple[str, str]:

@@ -3,16 +3,16 @@ A node is fenced on a person's word: the proof that fencing works, and the end o
 """
 
 import time
+from dataclasses import replace
 
 from _cmha.actions import paused_pair, proof, recording
 from _cmha.actions.drill_verdict import Drilling
 from _cmha.actions.joining import Joining
 from _cmha.actions.pair import not_online, refusal
-from _cmha.checks import next_start, standby, start_times
+from _cmha.checks import host_findings, next_start, standby, start_times
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks.host_state import SILENT
-from _cmha.checks.lines_without_code import from_line
 from _cmha.master import own_host
 from _cmha.master.client import HostError, is_silent
 from _cmha.reports import known_pause
@@ -353,8 +353,8 @@ class _Fence(Drilling):
 
     def _refuse_unless_fenceable(self, name, peer):
         peer_host = self.host_of[peer]
-        lines = self.master.need([peer_host], "crm_forecast.unfenced", name)[peer_host]
-        if why := [from_line("cannot-fence", ERROR, line, peer_host) for line in lines]:
+        sent = self.master.need([peer_host], "crm_forecast.unfenced", name)[peer_host]
+        if why := [replace(each, host=peer_host) for each in host_findings.from_json(sent)]:
             raise HostError.of(*why, lead=_NOT_FENCED)
 
     def _fence(self, name, peer, done):

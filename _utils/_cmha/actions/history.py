@@ -11,7 +11,6 @@ from _cmha.actions import reports
 from _cmha.master import arguments
 from _cmha.pillar import site_list
 from _cmha.reports import entries, history
-from _cmha.util import advised
 from _cmha.util.findings import ERROR, Finding
 
 _DAY = 86400
@@ -35,7 +34,7 @@ def report(
     try:
         first = parse_since(since)
     except ValueError as error:
-        return _refused(advised.to_finding("bad-argument", ERROR, str(error)))
+        return _refused(arguments.bad_argument(str(error)))
     known = history.known_pairs(opts)
     sites = [site for site, _ in known]
     for name in only or ():
@@ -45,9 +44,7 @@ def report(
     meant = history.select(known, only, pair)
     if pair and not meant:
         others = [name for _, name in history.select(known, only, None)]
-        return _refused(
-            advised.to_finding("name-unknown", ERROR, arguments.not_one("pair", pair, [], others))
-        )
+        return _refused(arguments.not_one("pair", pair, [], others))
     found = history.of_pairs(opts, meant, first)
     begins = None if first is None else entries.format_time(first)
     # the entries are plain data already, and many

@@ -24,8 +24,8 @@ from _cmha.master.client import HostError, Interrupted, Master, ask, fitness, is
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list as cmha_sites
 from _cmha.reports import known_pause, server_version
-from _cmha.util import advised, salt_internals
 from _cmha.util import code_digest as cmha_code
+from _cmha.util import salt_internals
 from _cmha.util.errors import in_pillar
 from _cmha.util.findings import ERROR, WARNING, Finding, lines, summarize
 
@@ -364,7 +364,7 @@ def _taken_at_device(site, pairs, models):
     return [
         in_pillar(
             f"cmha:pairs:{name}:cluster_name",
-            advised.to_finding("cluster-name-taken", ERROR, problem),
+            Finding("cluster-name-taken", ERROR, problem),
         ).at(site, name)
         for name, problem in problems.items()
         if problem

@@ -1,60 +1,25 @@
-"""
-The findings in a host's answer to ``cmha_host.health`` or ``cmha_host.fitness``.
-
-A host says its faults as lines, each kind in a field of its own. In ``findings`` it adds the code and the
-advice of each line.
-"""
+"""Findings between a host and the master: in a field of an answer, or in place of an answer."""
 
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from typing import Any
 
 from salt.exceptions import CommandExecutionError
 
-from _cmha.checks import lines_without_code
-from _cmha.util import advised
-from _cmha.util.advised import Advised
+from _cmha.util import host_fault
 from _cmha.util.findings import WARNING, Finding
 from _cmha.util.host_facts import SentFinding
 
-# By field, the code of a line that comes without a finding
-_GENERAL_CODES = {
-    "hangs": "daemon-unreachable",
-    "recovers": "daemon-missing",
-    "survival": "failover-blocked",
-    "drift": "pillar-drift",
-}
 
-
-def read(
-    answer: Mapping[str, Any], field: str, lines: Iterable[str] | None = None
-) -> list[Finding]:
-    """The findings of one field of an answer; of ``lines``, where they stand deeper in that field."""
-    sent = from_json(answer.get("findings", ()))
-    of_line = {finding.line: finding for finding in sent}
-    return [
-        of_line.get(line) or lines_without_code.from_line(_GENERAL_CODES[field], WARNING, line)
-        for line in (answer.get(field, ()) if lines is None else lines)
-    ]
-
-
-def with_advice(answer: Mapping[str, Any], lines: Iterable[str]) -> list[Advised]:
-    """Lines of an answer whose code the reader knows, each with the advice that the host has sent for it."""
-    sent = (Advised(each["text"], each["advice"]) for each in answer.get("findings", ()))
-    of_line = {str(each): each for each in sent}
-    return [of_line.get(line) or lines_without_code.find_advice(line) for line in lines]
-
-
-def of_lines(code: str, lines: Iterable[str]) -> list[Finding]:
-    """On a host: the findings of its rules' lines."""
-    return [advised.to_finding(code, WARNING, line) for line in lines]
-
-
-def to_json(findings: Iterable[Finding]) -> list[dict[str, str | None]]:
+def to_json(findings: Iterable[Finding]) -> list[dict[str, Any]]:
     """Findings as a host sends them."""
-    return [finding.to_json() for finding in findings]
+    return [
+        {"code": each.code, "text": each.text, "advice": each.advice, "subject": each.subject}
+        for each in findings
+    ]
 
 
 def from_json(sent: Iterable[SentFinding]) -> list[Finding]:
@@ -65,11 +30,18 @@ def from_json(sent: Iterable[SentFinding]) -> list[Finding]:
     ]
 
 
+def to_failure(error: Exception) -> dict[str, Any]:
+    """What a host answers for an error. Of one that is raised, Salt would send only the line."""
+    return {"failed": to_json(host_fault.list_findings(error))}
+
+
 @contextlib.contextmanager
-def catch(findings: list[Finding], minion_id: str) -> Iterator[None]:
+def catch(findings: list[Finding], minion_id: str, code: str = "check-failed") -> Iterator[None]:
     """On a host: what the body raises is added to the findings, without the minion id before it."""
     try:
         yield
     except CommandExecutionError as error:
-        line = str(error).removeprefix(f"{minion_id}: ")
-        findings.append(lines_without_code.from_line("check-failed", WARNING, line))
+        findings.extend(
+            replace(each, code=code, text=each.text.removeprefix(f"{minion_id}: "))
+            for each in host_fault.list_findings(error)
+        )

@@ -7,7 +7,6 @@ Pure functions. The facts are ``cmha_host.health``'s, a report is ``cmha_status.
 from dataclasses import replace
 
 from _cmha.checks import host_findings, pause, start_times
-from _cmha.util import advised
 from _cmha.util.findings import WARNING, Finding, join, summarize
 
 MAINTENANCE = {
@@ -185,20 +184,19 @@ def causes_beside_fencing(report, node):
 
 def cannot_start(fact):
     """Why a host couldn't start the service: a list of findings, which don't name it yet."""
-    sent = host_findings.from_json(fact.get("findings", ()))
-    of_failures = {each.line for each in sent if each.code == "resource-failed"}
     return [
         replace(
-            advised.to_finding("service-cannot-start", WARNING, line),
-            subject=FAILURES if line in of_failures else None,
+            each,
+            code="service-cannot-start",
+            subject=FAILURES if each.code == "resource-failed" else None,
         )
-        for line in host_findings.with_advice(fact, fact["unable"])
+        for each in host_findings.from_json(fact["unable"])
     ]
 
 
 def daemon_faults(fact):
     """The daemons of a host that don't answer: a list of findings, which don't name it yet."""
-    return host_findings.read(fact, "hangs") + host_findings.read(fact, "recovers")
+    return host_findings.from_json([*fact["hangs"], *fact["recovers"]])
 
 
 def survival_of(pair, view, facts):
@@ -246,7 +244,7 @@ def _with_findings(pair, node, fact):
     """What a host foresees when a node dies. The causes are about the other one."""
     foreseen = fact["survival"][node]
     standby = next(each["id"] for each in pair["nodes"] if each["name"] != node)
-    causes = host_findings.read(fact, "survival", foreseen["why"])
+    causes = host_findings.from_json(foreseen["why"])
     return {**foreseen, "why": [replace(cause, host=standby) for cause in causes]}
 
 

@@ -30,7 +30,7 @@ from _cmha.cloudera import database as scm_database
 from _cmha.corosync import quorum_device
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import values as cib_values
-from _cmha.util import advised, commands
+from _cmha.util import commands
 from _cmha.util import versions as version_order
 from _cmha.util.findings import ERROR, WARNING, Finding, only_host
 
@@ -517,7 +517,7 @@ def _clocks(case):
 
 
 def _heard_by_others(case):
-    return [advised.to_finding("multicast-shared", WARNING, line) for line in case.pair["heard_by"]]
+    return list(case.pair["heard_by"])
 
 
 def _unknown_platforms(case):

@@ -10,7 +10,6 @@ from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import manual
 from _cmha.fencing.sbd import SOFTDOG
 from _cmha.pacemaker import values as cib_values
-from _cmha.util import advised
 from _cmha.util.findings import ERROR, WARNING, Finding, only_host
 
 
@@ -18,7 +17,7 @@ def off(case):
     """What a cut network then does."""
     properties = case.pair["pacemaker"]["properties"]
     if case.pair["fencing"]["is_manual"]:
-        return [advised.to_finding("cannot-fence", WARNING, manual.WAITS)]
+        return [manual.WAITS]
     if cib_values.fences(properties):
         return []
     stops = cib_values.quorum_policy(properties) not in ("ignore", "freeze")
@@ -138,19 +137,19 @@ def forgotten(case):
 
 def watchdogs(case):
     """Nobody may ignore it: Pacemaker would end itself, and the service with it."""
-    return _said_by_hosts(case, "watchdog", code="sbd-unfit")
+    return _said_by_hosts(case, "watchdog")
 
 
 def strangers(case):
     """Nobody may ignore it: no host could fence by such a device."""
-    return _said_by_hosts(case, "no_agent", code="fence-agent-missing")
+    return _said_by_hosts(case, "no_agent")
 
 
-def _said_by_hosts(case, fact, code):
+def _said_by_hosts(case, fact):
     return [
-        advised.to_finding(code, ERROR, line).on(host)
+        finding.with_severity(ERROR).on(host)
         for host, each in case.facts.items()
-        for line in host_findings.with_advice(each, each.get(fact, ()))
+        for finding in host_findings.from_json(each.get(fact, ()))
     ]
 
 

@@ -34,7 +34,6 @@ from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
 from _cmha.pacemaker import feature_sets as pacemaker_versions
 from _cmha.pillar import site as cmha_site
-from _cmha.util import advised
 from _cmha.util import commands as cmha_advice
 from _cmha.util.findings import ERROR, UNKNOWN, WARNING, Finding, lines, only_host
 
@@ -370,20 +369,17 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
             )
         )
     # both hosts say the same
-    duels = dict.fromkeys(
-        line
-        for each in of_node.values()
-        for line in host_findings.with_advice(each, each.get("duel", ()))
+    found += dict.fromkeys(
+        finding for each in of_node.values() for finding in host_findings.from_json(each["duel"])
     )
-    found += [advised.to_finding("fence-race", WARNING, line) for line in duels]
     found += cmha_sbd.two_disks({name: each.get("disks", {}) for name, each in of_node.items()})
     found += _unsure(report, view, of_node)
     found += cmha_service.untold(pair, of_node)
     found += _databases(pair, of_node)
     found += [
-        advised.to_finding("pillar-invalid", WARNING, line).on(host)
-        for host, text in report["wrong"].items()
-        for line in host_findings.with_advice(of_node[names[host]], text.splitlines())
+        finding.on(host)
+        for host in report["wrong"]
+        for finding in host_findings.from_json(of_node[names[host]]["wrong"])
     ]
     found += _nodes_that_are_out(report, host_of, of_node)
     found += [

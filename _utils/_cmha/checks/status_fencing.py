@@ -12,7 +12,6 @@ from dataclasses import replace
 from _cmha.checks import host_findings
 from _cmha.fencing import manual
 from _cmha.pacemaker import crm_mon, fence_agents
-from _cmha.util import advised
 from _cmha.util.findings import WARNING, Finding
 
 _CLOCK_SKEW_SECONDS = 5
@@ -21,7 +20,7 @@ _CLOCK_SKEW_SECONDS = 5
 AFTER_A_LOSS = frozenset(("cannot-fence", "survivor-has-no-quorum"))
 
 
-def seen(cluster, facts=()):
+def seen(cluster, facts):
     """
     What Pacemaker says of fencing.
 
@@ -36,12 +35,12 @@ def seen(cluster, facts=()):
     ``by`` (the node whose device did it), ``asked_by``, ``reason`` and ``when``, texts or ``None``;
     ``unclean``, names of nodes that may be on, so that nothing of theirs starts elsewhere before they are
     fenced; ``to_be_ended``, those of them that are in the cluster, where something didn't stop; ``unable``,
-    by minion id why the host, where the service is, couldn't fence the other, a list of lines; perhaps
+    by minion id why the host, where the service is, couldn't fence the other, findings; perhaps
     ``in_vain``, the unclean nodes whose last fencing that has ended has failed; and ``starting``, the devices
     that Pacemaker is starting, or is about to start; ``is_manual``, if the pair has manual fencing.
     """
     if not cluster:
-        cluster, facts = {"resources": {}, "nodes": {}}, ()
+        cluster, facts = {"resources": {}, "nodes": {}}, {}
     of_them = {
         name: each
         for name, each in cluster["resources"].items()
@@ -56,11 +55,11 @@ def seen(cluster, facts=()):
         # manual fencing is meant to fail
         if not is_manual or event["status"] == "success":
             last.setdefault(event["node"], {key: event[key] for key in event if key != "node"})
-    lines = {
-        host: host_findings.with_advice(facts[host], facts[host].get("unfenced", ()))
-        for host in facts
+    unable = {
+        host: host_findings.from_json(each["unfenced"])
+        for host, each in facts.items()
+        if each["unfenced"]
     }
-    unable = {host: each for host, each in lines.items() if each}
     unclean = {name: node for name, node in cluster["nodes"].items() if node["unclean"]}
     in_vain = [name for name in unclean if _has_failed(name, cluster.get("fencings", []))]
     due = {name for host in facts for name in facts[host].get("due_devices", ())}
@@ -83,7 +82,7 @@ def with_wait_for_person(report: dict) -> dict:
     """A report's ``survival``, in which a standby that only waits for manual fencing takes nothing over."""
     if not report["fencing"].get("is_manual") or report["twice"]:
         return report["survival"]
-    waits = replace(advised.to_finding("cannot-fence", WARNING, manual.WAITS), subject=manual.ID)
+    waits = replace(manual.WAITS, subject=manual.ID)
     return {
         node: {"takes_over": None, "why": [waits, *each["why"]]} if each["takes_over"] else each
         for node, each in report["survival"].items()
@@ -210,11 +209,7 @@ def unable(fencing):
 
     Returns a list of findings.
     """
-    return [
-        advised.to_finding("cannot-fence", WARNING, why).on(host)
-        for host, all_ in fencing["unable"].items()
-        for why in all_
-    ]
+    return [why.on(host) for host, all_ in fencing["unable"].items() for why in all_]
 
 
 def is_history(event: dict, cib_written) -> bool:

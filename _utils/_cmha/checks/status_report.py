@@ -31,7 +31,7 @@ from _cmha.checks import roles as role_checks
 from _cmha.checks import status_fencing as cmha_fenced
 from _cmha.checks import status_service as cmha_service
 from _cmha.pacemaker import crm_mon, fence_agents
-from _cmha.util.findings import ERROR, WARNING, Finding
+from _cmha.util.findings import ERROR, WARNING, Finding, lines
 from _cmha.util.host_facts import Health, Resource
 
 
@@ -103,11 +103,10 @@ def build(
         "paused": pause_checks.of_view(view),
         "hangs": _by_host(facts, cmha_outlook.daemon_faults) or ring.find_stall(facts),
         "unsure": _by_host(facts, operator.itemgetter("unsure")),
-        "drift": _by_host(facts, lambda each: host_findings.read(each, "drift")),
+        "drift": _by_host(facts, lambda each: host_findings.from_json(each["drift"])),
         "unable": _by_host(facts, cmha_outlook.cannot_start),
-        **{
-            key: _by_host(facts, operator.itemgetter(key)) for key in ("at_boot", "device", "wrong")
-        },
+        **{key: _by_host(facts, operator.itemgetter(key)) for key in ("at_boot", "device")},
+        "wrong": _by_host(facts, _describe_wrong),
         "pacemaker": {
             host: each["pacemaker"] for host, each in facts.items() if each.get("pacemaker")
         },
@@ -139,6 +138,10 @@ def build(
     state = service_state_rules.find(pair, report, of_node, cmha_service.on_its_way(found))
     report["service"]["state"] = state.to_json()
     return Survey(report, facts, of_node, views, view, found, copies)
+
+
+def _describe_wrong(fact):
+    return "\n".join(lines(host_findings.from_json(fact["wrong"])))
 
 
 def _flags_of_resource(cluster, found, maintenance):

@@ -8,13 +8,13 @@ import datetime
 import time
 from functools import partial
 
-from _cmha.checks import service_state, status_fencing, status_life, stop_by_hand
+from _cmha.checks import host_findings, service_state, status_fencing, status_life, stop_by_hand
 from _cmha.checks.service_state import Phase
 from _cmha.cloudera import http_check
 from _cmha.pacemaker import crm_mon
 from _cmha.util import ages
 from _cmha.util import commands as cmha_advice
-from _cmha.util.findings import ERROR, WARNING, Finding
+from _cmha.util.findings import ERROR, WARNING, Finding, lines
 
 # What Pacemaker says of a resource while its agent works
 _ON_ITS_WAY = ("Starting", "Stopping")
@@ -307,7 +307,8 @@ def _to_tell(pair, lost, facts):
             f"run {refresh} before maintenance mode ends, or Pacemaker starts a second instance"
         )
         return partial(Finding, "started-by-hand", ERROR, advice=advice)
-    hindered = list(dict.fromkeys(line for fact in seen for line in fact["unable"]))
+    unable = host_findings.from_json(each for fact in seen for each in fact["unable"])
+    hindered = list(dict.fromkeys(lines(unable)))
     if not hindered and not any(fact["unsure"] for fact in seen):
         advice = (
             f"run {refresh}. Pacemaker then manages the running service, and moves it if a constraint bans "

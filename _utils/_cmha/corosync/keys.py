@@ -10,7 +10,7 @@ the nodelist), ``key``, a secret that has no place in a file that everyone may r
 """
 
 from _cmha.util import versions as version_order
-from _cmha.util.advised import Advised
+from _cmha.util.errors import wrong_value
 
 ALL, ONLY_1, ONLY_2, ONLY_3 = (1, 2, 3), (1,), (2,), (3,)
 UNTIL_2, SINCE_2 = (1, 2), (2, 3)
@@ -250,7 +250,7 @@ def unknown(major, section, key, value, version=None):
     key, value
         As pillar has them, checked.
 
-    Returns a text, what is wrong; ``None`` when the major version knows both. Raises KeyError for a key that
+    Returns a finding; ``None`` when the major version knows both. Raises KeyError for a key that
     no major version has.
     """
     keys = SECTIONS[section]
@@ -258,14 +258,16 @@ def unknown(major, section, key, value, version=None):
     majors, rule = keys[key]
     if major not in majors:
         instead = INSTEAD.get((section, key, major))
-        return Advised(f"Corosync {major}.x doesn't support this key", instead and f"use {instead}")
+        return wrong_value(
+            f"Corosync {major}.x doesn't support this key", instead and f"use {instead}"
+        )
     if isinstance(rule, dict) and major not in rule.get(str(value), ()):
         known = ", ".join(word for word, those in rule.items() if major in those)
-        return Advised(f"Corosync {major}.x doesn't support {value}", f"use one of {known}")
+        return wrong_value(f"Corosync {major}.x doesn't support {value}", f"use one of {known}")
     for what, name in (((section, key), "this key"), ((section, key, str(value)), value)):
         since = SINCE.get(what, {}).get(major)
         if since and version_order.is_before(version, since):
-            return (
+            return wrong_value(
                 f"Corosync {version} doesn't support {name}; version {since} or later is required"
             )
     return None

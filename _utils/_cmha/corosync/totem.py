@@ -6,7 +6,7 @@ Pure functions. Sources: ``corosync.conf(5)``, ``corosync-keygen(8)``, Corosync'
 """
 
 from _cmha.util import versions as version_order
-from _cmha.util.advised import Advised
+from _cmha.util.errors import wrong_value
 
 # Bytes: the least and the most that Corosync takes; and what 1.x and 2.x read, whatever the file has
 KEY_SIZES = (128, 4096)
@@ -125,7 +125,7 @@ def wrong_time(totem, major):
     major
         Corosync's, 1, 2 or 3; ``None`` while it isn't known: what is wrong by each of them.
 
-    Returns ``(key, problem)``, or ``None``.
+    Returns ``(key, finding)``, or ``None``.
     """
     said = {key: value for key, value in totem.items() if value != 0}
     majors = [major] if major else list(_TOKEN)
@@ -137,10 +137,10 @@ def _wrong_times(said, major):
     for key in (*_WITH_A_LEAST_TIME, "hold"):
         least = _LEAST_HOLD[major] if key == "hold" else _LEAST
         if said.get(key, least) < least:
-            yield key, f"is {said[key]} ms, but must be at least {least} ms"
+            yield key, wrong_value(f"is {said[key]} ms, but must be at least {least} ms")
     for key in _THRESHOLDS:
         if said.get(key, _LEAST_THRESHOLD) < _LEAST_THRESHOLD:
-            yield key, f"is {said[key]}, but must be at least {_LEAST_THRESHOLD}"
+            yield key, wrong_value(f"is {said[key]}, but must be at least {_LEAST_THRESHOLD}")
     token = said.get("token", _TOKEN[major])
     times = said.get("token_retransmits_before_loss_const", _RETRANSMITS)
     retransmit = said.get("token_retransmit", int(token / (times + 0.2)))
@@ -151,17 +151,25 @@ def _wrong_times(said, major):
             f"leaves only {retransmit} ms for each of {times} token retransmits, which is too short for "
             "Corosync"
         )
-        yield key, Advised(text, "set a longer token timeout")
+        yield key, wrong_value(text, "set a longer token timeout")
     consensus = said.get("consensus", token * 1.2)
     if consensus < said.get("join", _JOIN):
-        yield "join", f"is {said['join']} ms, but must not exceed consensus ({int(consensus)} ms)"
+        yield (
+            "join",
+            wrong_value(
+                f"is {said['join']} ms, but must not exceed consensus ({int(consensus)} ms)"
+            ),
+        )
     if said.get("netmtu", _LEAST_MTU) < _LEAST_MTU:
-        yield "netmtu", f"is {said['netmtu']}, but must be at least {_LEAST_MTU} bytes"
+        yield "netmtu", wrong_value(f"is {said['netmtu']}, but must be at least {_LEAST_MTU} bytes")
     most = _MOST_MTU.get(major)
     if most and said.get("netmtu", most) > most:
-        yield "netmtu", f"is {said['netmtu']}, but must be at most {most} bytes"
+        yield "netmtu", wrong_value(f"is {said['netmtu']}, but must be at most {most} bytes")
     if said.get("token_warning", 0) > 100:
-        yield "token_warning", f"is {said['token_warning']}, but must be a percentage from 0 to 100"
+        yield (
+            "token_warning",
+            wrong_value(f"is {said['token_warning']}, but must be a percentage from 0 to 100"),
+        )
 
 
 def wrong_ping(link, totem, version):
@@ -176,7 +184,7 @@ def wrong_ping(link, totem, version):
     version
         Corosync's, or ``None``.
 
-    Returns ``(key, problem)``, or ``None``.
+    Returns ``(key, finding)``, or ``None``.
     """
     # 3.1.0 has made a token of 3 s of one second
     token = totem.get("token") or (1000 if version_order.is_before(version, "3.1.0") else 3000)
@@ -186,7 +194,7 @@ def wrong_ping(link, totem, version):
     if interval < timeout:
         return None
     said = "knet_ping_interval" if link.get("knet_ping_interval") else "knet_ping_timeout"
-    return said, Advised(
+    return said, wrong_value(
         f"knet would ping every {interval} ms but time out after {timeout} ms, so a healthy link would go "
         "down",
         "remove both settings, or set knet_ping_timeout to twice knet_ping_interval (in milliseconds)",

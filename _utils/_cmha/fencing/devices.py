@@ -13,9 +13,8 @@ from _cmha.fencing import risks as cmha_fence_doubts
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import node_names
-from _cmha.util.advised import Advised
 from _cmha.util.errors import SiteError, in_pillar
-from _cmha.util.findings import ERROR, Finding, lines
+from _cmha.util.findings import ERROR, WARNING, Finding, lines
 from _cmha.util.mappings import mapping
 
 # What a pair with devices needs, too. Pacemaker gives up a host that it failed to fence ten times: for
@@ -268,7 +267,7 @@ def duel(configuration, nodes, times=None):
     times
         See ``cib_fencing.times``.
 
-    Returns a list of one line, or none.
+    Returns a list of one finding, or none.
     """
     pair = {
         "pacemaker": configuration,
@@ -276,7 +275,7 @@ def duel(configuration, nodes, times=None):
         "fencing": {"devices": []},
     }
     found = cmha_fence_race.at_once(pair, _for_whom(pair), times)
-    return [Advised(finding.text, finding.advice) for _, finding in found]
+    return [Finding("fence-race", WARNING, finding.text, finding.advice) for _, finding in found]
 
 
 def narrow_race(pair):

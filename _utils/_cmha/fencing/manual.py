@@ -12,14 +12,16 @@ from typing import Any
 from _cmha.cib import configuration
 from _cmha.fencing import in_cib
 from _cmha.pacemaker import fence_agents
-from _cmha.util.advised import Advised
+from _cmha.util.findings import WARNING, Finding
 
 ID = "cmha-manual-fencing"
 ONE_LINE = (
     "for an automatic failover, add qnetd: MINION to pillar, with the minion id of a third host, and "
     "orchestrate"
 )
-WAITS = Advised(
+WAITS = Finding(
+    "cannot-fence",
+    WARNING,
     "nothing can fence a host, so the standby waits until cmha.recover is told that the host is off",
     ONE_LINE,
 )

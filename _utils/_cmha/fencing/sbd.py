@@ -76,6 +76,11 @@ def not_shared(found):
     return [disk for disk, seen in ids.items() if None in seen or len(seen) > 1]
 
 
+def unfit(text: str, advice: "str | None" = None) -> Finding:
+    """Why SBD on a host wouldn't do what the cluster counts on."""
+    return Finding("sbd-unfit", WARNING, text, advice)
+
+
 def two_disks(found):
     """
     Findings of names by which each node finds a prepared disk, and not the same one. Each host by itself sees

@@ -10,6 +10,7 @@ import re
 from typing import Annotated, Any, Union, get_args, get_origin
 
 from _cmha.cloudera import api_inventory
+from _cmha.master import released_health
 from _cmha.util import host_facts, printable
 
 
@@ -145,7 +146,7 @@ SHAPES = {
     "crm.started": _NAMES,
     "crm_forecast.after_move": _NAMES,
     "crm_forecast.after_return": _NAMES,
-    "crm_forecast.unfenced": _LINES,
+    "crm_forecast.unfenced": [_shape(host_facts.SentFinding)],
     "cmha_qdevice.choose_address": {"old": OPTIONAL_TEXT, "new": str},
     "network.ip_addrs": _NAMES,
     "network.ip_addrs6": _NAMES,
@@ -185,6 +186,11 @@ def problem(function, answer):
     return _problem(answer, SHAPES[function], "the answer") if function in SHAPES else None
 
 
+def is_failure(answer):
+    """Whether a host has sent the findings of an error in place of an answer."""
+    return _problem(answer, _shape(host_facts.Failed), "") is None and bool(answer["failed"])
+
+
 def taken(function, answer):
     """
     An answer as the master goes on with it: a configuration as it is, everything else as ``printable.data``
@@ -193,6 +199,8 @@ def taken(function, answer):
     function, answer
         See ``problem``.
     """
+    if function == "cmha_host.health":
+        answer = released_health.convert(answer)
     return answer if function in CONFIGURATION else printable.data(answer)
 
 

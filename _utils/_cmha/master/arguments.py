@@ -9,8 +9,7 @@ from collections.abc import Callable, Container, Iterable
 
 import salt.utils.args
 
-from _cmha.util import advised
-from _cmha.util.advised import Advised
+from _cmha.util.findings import ERROR, Finding
 from _cmha.util.mappings import mapping
 from _cmha.util.node_names import names_of
 
@@ -97,7 +96,7 @@ def verbatim(opts, function, known, options):
     return {**options, **{option: typed[option] for option in numbers}}
 
 
-def first_word(opts: dict, function: str, value: object) -> "str | None":
+def first_word(opts: dict, function: str, value: object) -> "Finding | None":
     """The first argument without a name as it was typed, if its ``value`` can be one name."""
     if type(value) in (int, float):
         return dict(_typed_texts(opts, function, ["first"])).get("first", str(value))
@@ -120,10 +119,10 @@ def _typed_texts(opts: dict, function: str, known: Iterable[str]) -> list[tuple]
     return typed
 
 
-def with_repeated(function: str, words: Iterable, named: dict) -> tuple[dict, "str | None"]:
+def with_repeated(function: str, words: Iterable, named: dict) -> tuple[dict, "Finding | None"]:
     """
     The arguments by name, with all values of a list that is among the ``words`` several times: Salt passes
-    only the last. And a line on another name that has several values there.
+    only the last. And a finding on another name that has several values there.
     """
     texts: dict[str, list[str]] = {}
     for word in words:
@@ -139,16 +138,20 @@ def with_repeated(function: str, words: Iterable, named: dict) -> tuple[dict, "s
     return {**named, **lists}, None
 
 
-def _given_twice(option: str, function: str) -> str:
-    return f"{option} is given twice to salt-run cmha.{function}; nothing was done"
+def bad_argument(text: str, advice: "str | None" = None) -> Finding:
+    return Finding("bad-argument", ERROR, text, advice)
 
 
-def typed_null(opts: dict, function: str, first: tuple[str, ...]) -> "str | None":
-    """A line on one of the ``first`` arguments that is null on the command line, as jq prints what it
+def _given_twice(option: str, function: str) -> Finding:
+    return bad_argument(f"{option} is given twice to salt-run cmha.{function}; nothing was done")
+
+
+def typed_null(opts: dict, function: str, first: tuple[str, ...]) -> "Finding | None":
+    """A finding on one of the ``first`` arguments that is null on the command line, as jq prints what it
     hasn't found. Left out, each of these means all."""
     for option, word in _typed_texts(opts, function, first):
         if option in (*first, "keep") and salt.utils.args.yamlify_arg(word) is None:
-            return Advised(f"{option} is {word}", _GIVE_A_VALUE)
+            return bad_argument(f"{option} is {word}", _GIVE_A_VALUE)
     return None
 
 
@@ -224,7 +227,7 @@ def nodes(said, there):
 
 def mistyped(options, texts=()):
     """
-    A line on an option that is to be true or false: whatever else somebody has typed might mean yes. Or on
+    A finding on an option that is to be true or false: whatever else somebody has typed might mean yes. Or on
     one that is empty, as a shell's variable may be. ``None`` where there is none.
 
     options
@@ -236,22 +239,26 @@ def mistyped(options, texts=()):
     # test is a likely name for a site
     if isinstance(site, bool) or str(site) in _WORDS.keys() - {"test"}:
         meant = f"did you mean {site if site in _WORDS else 'confirm'}=True?"
-        return f"site is {site}, but must be the name of a site ({meant}); nothing was done"
+        return bad_argument(
+            f"site is {site}, but must be the name of a site ({meant}); nothing was done"
+        )
     empty = [option for option, said in options.items() if said in ("", [])]
     if empty:
-        return Advised(f"{empty[0]} is empty", _GIVE_A_VALUE)
+        return bad_argument(f"{empty[0]} is empty", _GIVE_A_VALUE)
     if len(str(options.get("reason"))) > _LONGEST_REASON:
-        return f"reason is too long: the limit is {_LONGEST_REASON} characters; nothing was done"
+        return bad_argument(
+            f"reason is too long: the limit is {_LONGEST_REASON} characters; nothing was done"
+        )
     for option in _NAMES:
         said = options.get(option)
         if any(isinstance(each, float) for each in (said if isinstance(said, list) else [said])):
-            return Advised(
+            return bad_argument(
                 f"Salt parsed {option} as the number {said}, and can't tell a name such as 1.10 from 1.1",
                 f"use two levels of quotes, as in {option}='\"1.10\"'; nothing was done",
             )
     return next(
         (
-            f"{option} is {options[option]!r}, but must be {words}; nothing was done"
+            bad_argument(f"{option} is {options[option]!r}, but must be {words}; nothing was done")
             for option, words in _WORDS.items()
             if option not in texts
             and not isinstance(options.get(option, False), bool)
@@ -261,16 +268,22 @@ def mistyped(options, texts=()):
     )
 
 
-def misplaced(unnamed: dict, known: list[str], sites: Callable[[], Container[str]]) -> "str | None":
-    """A line on an argument without a name that was meant for another one, and would be taken as it is."""
+def misplaced(
+    unnamed: dict, known: list[str], sites: Callable[[], Container[str]]
+) -> "Finding | None":
+    """A finding on an unnamed argument that was meant for another one, and would be taken as it is."""
     site = str(unnamed.get("site"))
     if "path" in known and ("/" in site or site.endswith((".prom", ".html", ".txt"))):
-        return f"{site} would be read as the name of a site (did you mean path={site}?); nothing was done"
+        return bad_argument(
+            f"{site} would be read as the name of a site (did you mean path={site}?); nothing was done"
+        )
     if (word := str(unnamed.get("reason"))).lower() in ("stop", "confirm"):
-        return f"{word} would be read as the reason (did you mean {word.lower()}=True?); nothing was done"
+        return bad_argument(
+            f"{word} would be read as the reason (did you mean {word.lower()}=True?); nothing was done"
+        )
     for option in unnamed.keys() & {"reason", "path"}:
         if "site" not in unnamed and (word := str(unnamed[option])) in sites():
-            return (
+            return bad_argument(
                 f"{word} is the name of a site, so its meaning is ambiguous: write site={word}, or "
                 f"{option}={word}; nothing was done"
             )
@@ -279,7 +292,7 @@ def misplaced(unnamed: dict, known: list[str], sites: Callable[[], Container[str
 
 def misunderstood(function, known, needed, positional, named):
     """
-    A line on arguments that a function of the runner doesn't take, or lacks; ``None`` where there are none.
+    A finding on arguments that a function of the runner doesn't take, or lacks; or ``None``.
 
     function
         Its name.
@@ -294,25 +307,25 @@ def misunderstood(function, known, needed, positional, named):
         near = difflib.get_close_matches(unknown[0].replace("-", "_"), known, 1)
         text = f"{unknown[0]} isn't an argument of {command}"
         if near:
-            return Advised(text, f"did you mean {near[0]}? Nothing was done")
-        return f"{text}; it takes {', '.join(known)}. Nothing was done"
+            return bad_argument(text, f"did you mean {near[0]}? Nothing was done")
+        return bad_argument(f"{text}; it takes {', '.join(known)}. Nothing was done")
     twice = [name for name in known[: len(positional)] if name in named]
     if twice:
         return _given_twice(twice[0], function)
     if len(positional) > len(known):
-        return f"{command} takes {len(known)} arguments at most; nothing was done"
+        return bad_argument(f"{command} takes {len(known)} arguments at most; nothing was done")
     missing = [name for name in needed if name not in typed]
     if missing:
         example = " ".join(
             name.upper() if name == needed[0] else f"{name}={name.upper()}" for name in needed
         ).replace("keep=KEEP", "keep=NODE")
-        return f"{missing[0]} is missing: {command} {example}; nothing was done"
+        return bad_argument(f"{missing[0]} is missing: {command} {example}; nothing was done")
     return None
 
 
 def ambiguous(node, found):
     """
-    A line on a name that two pairs of a site have: it counts in its own pair's cluster only.
+    A finding on a name that two pairs of a site have: it counts in its own pair's cluster only.
 
     node
         The name.
@@ -327,12 +340,17 @@ def ambiguous(node, found):
             "the name is the node name of one host and the minion id of the other; "
             "rename one of the nodes in pillar"
         )
-    return Advised(f"the site {found[0][0]} has two nodes named {node}: {said}", remedy)
+    return Finding(
+        "name-ambiguous",
+        ERROR,
+        f"the site {found[0][0]} has two nodes named {node}: {said}",
+        remedy,
+    )
 
 
 def not_one(kind, said, sites, others):
     """
-    A line on a name that no site has, or several.
+    A finding on a name that no site has, or several.
 
     kind
         ``node`` or ``pair``.
@@ -344,18 +362,19 @@ def not_one(kind, said, sites, others):
         Names of that kind that there are.
     """
     if not sites:
-        return advised.prefix(f"no site has a {kind} named {said}; ", _what_there_is(said, others))
+        known, advice = _what_there_is(said, others)
+        return Finding("name-unknown", ERROR, f"no site has a {kind} named {said}; {known}", advice)
     which = f"the sites {' and '.join(sites)} have a {kind} named {said}"
     if len(sites) > 3:
         which = f"{len(sites)} sites have a {kind} named {said} ({', '.join(sites[:3])}, …)"
-    return Advised(which, "choose one with site=NAME")
+    return Finding("name-ambiguous", ERROR, which, "choose one with site=NAME")
 
 
 def _what_there_is(said, others):
-    """Of many names only those that are like the one that was typed."""
+    """Of many names only those that are like the one that was typed; and advice."""
     there = sorted(set(others))
     if len(there) <= _NAMED:
-        return f"known names: {', '.join(there) or 'none'}"
+        return f"known names: {', '.join(there) or 'none'}", None
     near = difflib.get_close_matches(said, there, 3)
     among = f", among them {', '.join(near)}" if near else ""
-    return Advised(f"there are {len(there)} known names{among}", "salt-run cmha.sites lists them")
+    return f"there are {len(there)} known names{among}", "salt-run cmha.sites lists them"

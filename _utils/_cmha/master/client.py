@@ -10,8 +10,8 @@ import time
 from salt.exceptions import SaltException
 
 from _cmha import OLDEST_PYTHON
+from _cmha.checks import host_findings
 from _cmha.checks import host_state as cmha_presence
-from _cmha.checks.lines_without_code import from_line
 from _cmha.master import answers as cmha_answers
 from _cmha.master import batching as cmha_together
 from _cmha.master import bus as cmha_bus
@@ -496,7 +496,7 @@ def _checked_answer(host, function, returned):
     if silent or str(returned["ret"]).startswith("Minion did not return"):
         return _error(cmha_presence.SILENT, host)
     value = returned["ret"]
-    if returned.get("retcode") and isinstance(value, str):
+    if cmha_answers.is_failure(value) or (returned.get("retcode") and isinstance(value, str)):
         return _complaint(host, function, value)
     value = cmha_answers.taken(function, value)
     problem = cmha_answers.problem(function, value)
@@ -507,6 +507,8 @@ def _checked_answer(host, function, returned):
 
 def _complaint(host, function, said):
     """What a host says in place of an answer."""
+    if not isinstance(said, str):
+        return _failure(host, host_findings.from_json(printable.data(said["failed"])))
     if said.startswith(f"'{function}' is not available"):
         return _error(cmha_presence.WITHOUT_MODULES, host, function=function)
     if any(words in said for words in _OTHER_ARGUMENTS):
@@ -525,10 +527,17 @@ def _complaint(host, function, said):
             "see the salt-minion log on that host",
         )
         return HostError.of(crash.on(host))
-    # for who calls them directly, cmha's modules begin an error with the minion id
-    text = said.removeprefix("ERROR: ").strip().removeprefix(f"{host}: ")
-    each_mistake = text.splitlines() if text.startswith("pillar ") else [text]
-    return HostError.of(*(from_line("host-error", ERROR, line).on(host) for line in each_mistake))
+    return _failure(host, [Finding("host-error", ERROR, said.removeprefix("ERROR: ").strip())])
+
+
+def _failure(host, findings):
+    """For who calls them directly, cmha's modules begin an error with the minion id."""
+    return HostError.of(
+        *(
+            Finding("host-error", ERROR, each.text.removeprefix(f"{host}: "), each.advice).on(host)
+            for each in findings
+        )
+    )
 
 
 def _error(state, host, **words):

@@ -37,9 +37,7 @@ from _cmha.pacemaker.vocabulary import (
     THRESHOLD,
     TIMEOUT,
 )
-from _cmha.util import advised
-from _cmha.util.advised import Advised
-from _cmha.util.errors import refuse_all
+from _cmha.util.errors import refuse_all, wrong_value
 from _cmha.util.versions import is_before
 
 # What an administrator needs when a name is newer than this table, or only an agent of his own reads it
@@ -60,7 +58,8 @@ def check(declared, path, earlier=()):
         Where the sections stand, as a prefix for messages.
     """
     hint = f" (to skip this check, add the name to {ALLOW})"
-    found = (InvalidCib(at(path, key), advised.extend(why, hint)) for key, why in faults(declared))
+    hinted = ((key, fault.followed_by(hint)) for key, fault in faults(declared))
+    found = (InvalidCib(at(path, key), fault.text, fault.advice) for key, fault in hinted)
     refuse_all([*earlier, *found])
 
 
@@ -77,7 +76,7 @@ def unknown(declared):
 
 
 def faults(declared):
-    """What is wrong: tuples of the path, whose last part is the name to allow, and the fault."""
+    """What is wrong: tuples of the path, whose last part is the name to allow, and the finding."""
     allowed = set(declared.get(ALLOW, ()))
     for where, name, fault in _all_faults(declared):
         if fault and name not in allowed:
@@ -207,12 +206,14 @@ def _all_faults(declared, judge=None):
 def _of_nodes(path, values):
     for name, value in values.items() if isinstance(values, dict) else ():
         if name in OF_A_NODE and value is not None and not _is_boolean(value):
-            yield path, name, f"is {value!r}, but must be {BOOLEAN}"
+            yield path, name, wrong_value(f"is {value!r}, but must be {BOOLEAN}")
         if HEALTH.match(name) and value not in COLOURS and not _is_score(value):
             yield (
                 path,
                 name,
-                f"is {value!r}, but must be {cib_values.alternatives(COLOURS)}, or a score",
+                wrong_value(
+                    f"is {value!r}, but must be {cib_values.alternatives(COLOURS)}, or a score"
+                ),
             )
 
 
@@ -226,7 +227,7 @@ def _without_score(colocation):
     ]
     if all(re.fullmatch("[+-]?0*", each) for each in scores):
         said = "is 0" if scores else "is missing"
-        return Advised(
+        return wrong_value(
             f"{said}, so Pacemaker would ignore the colocation",
             "set INFINITY to keep the resources together",
         )
@@ -237,7 +238,7 @@ def _of_utilization(_name, value, *_):
     """What is needed, and what there is, are whole numbers; Pacemaker takes other text for 0, or 4G for 4."""
     if value is None or _KINDS[INTEGER](value):
         return None
-    return f"is {value!r}, but must be {INTEGER}"
+    return wrong_value(f"is {value!r}, but must be {INTEGER}")
 
 
 # Names are an administrator's
@@ -263,22 +264,24 @@ def _in_parameters(path, params, fences):
         meant = {"true": "on", "false": "off"}.get(str(value).lower())
         if meant and _FENCING_ACTION.fullmatch(name):
             text = f"is {value!r}, because YAML reads on and off as booleans"
-            yield path, name, Advised(text, f"write '{meant}' in quotes")
+            yield path, name, wrong_value(text, f"write '{meant}' in quotes")
         elif (_CUTS.fullmatch(name) or (fences and name == "action")) and str(
             value
         ).lower() in _CUT_NO_POWER:
             yield (
                 path,
                 name,
-                f"is {value!r}, which doesn't cut the power, but Pacemaker would still count the host as "
-                "fenced",
+                wrong_value(
+                    f"is {value!r}, which doesn't cut the power, but Pacemaker would still count the host "
+                    "as fenced"
+                ),
             )
 
 
 def _in_operations(path, operations, judge):
     for name, said in (operations or {}).items():
         if name not in ACTIONS:
-            yield path, name, Advised("unknown action", _nearest(name, ACTIONS))
+            yield path, name, wrong_value("unknown action", _nearest(name, ACTIONS))
         several = said if isinstance(said, list) else [said]
         yield path, name, _run_by_nobody(several)
         for operation in several:
@@ -292,7 +295,7 @@ def _in_operation(path, operation, judge):
         elif not isinstance(value, dict):
             # a parameter may have any name but one that is meant to be an attribute's
             near = _nearest(key, list(OPERATION), 0.8)
-            yield path, key, near and Advised("unknown operation attribute", near)
+            yield path, key, near and wrong_value("unknown operation attribute", near)
     checked_by = OPERATION, "operation option", judge
     yield from _in_values(at(path, "meta"), operation.get("meta"), *checked_by)
     yield from _in_sets(at(path, "meta_sets"), operation.get("meta_sets"), *checked_by)
@@ -302,7 +305,7 @@ def _run_by_nobody(operations):
     """Of those that recur, Pacemaker looks at the interval alone (``is_op_dup`` of its scheduler)."""
     intervals = [cib_values.operation_identity(each)[0] for each in operations]
     if any(each and intervals.count(each) > 1 for each in intervals):
-        return (
+        return wrong_value(
             "has two operations with the same interval, so Pacemaker runs neither, even if their roles "
             "differ"
         )
@@ -344,15 +347,15 @@ def _unknown(name, words, what):
         return None
     place = next((place for known, place in _PLACES if name in known and known is not words), None)
     if place and words in (PROPERTIES, CLONE_META, OPERATION):
-        return Advised(f"is not a valid {what}", f"it belongs under {place}")
-    return Advised(f"unknown {what}", _nearest(name, list(words)))
+        return wrong_value(f"is not a valid {what}", f"it belongs under {place}")
+    return wrong_value(f"unknown {what}", _nearest(name, list(words)))
 
 
 def _fault(name, value, words, what):
     if name not in words:
         return _unknown(name, words, what)
     if words is PROPERTIES and name in WRITTEN_BY_ITSELF:
-        return Advised("is set by Pacemaker itself", "remove this property")
+        return wrong_value("is set by Pacemaker itself", "remove this property")
     kind = words[name]
     if isinstance(kind, tuple):
         same = {cib_values.role(word): word for word in kind}
@@ -360,11 +363,12 @@ def _fault(name, value, words, what):
             return None
         read = value == "false" and "off" in kind
         hint = "write 'off', in quotes" if read else _nearest(value, kind)
-        return Advised(f"is {value!r}, but must be {cib_values.alternatives(kind)}", hint)
+        return wrong_value(f"is {value!r}, but must be {cib_values.alternatives(kind)}", hint)
     if _KINDS[kind](value) or value == "#default":
         return None
     fraction = kind in (DURATION, TIMEOUT, SPAN) and _FRACTION.search(value)
-    return f"is {value!r}, but must be {kind}{'; Pacemaker drops the fraction' if fraction else ''}"
+    dropped = "; Pacemaker drops the fraction" if fraction else ""
+    return wrong_value(f"is {value!r}, but must be {kind}{dropped}")
 
 
 def _is_boolean(value):

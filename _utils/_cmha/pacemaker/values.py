@@ -10,7 +10,7 @@ import math
 import re
 
 from _cmha.pacemaker import vocabulary as pacemaker_table
-from _cmha.util import advised, key_path, printable
+from _cmha.util import key_path, printable
 from _cmha.util.errors import Mistake, with_advice
 from _cmha.util.masking import (  # noqa: F401
     MASK,
@@ -55,9 +55,8 @@ class InvalidCib(Mistake):
     """What was declared can't be configured; the message begins with the path of the fault."""
 
     def __init__(self, path, message, advice=None):
-        message, advice = advised.split(advised.add_advice(message, advice))
         self.problem = without_secrets(path, message)
-        self.advice = advice and without_secrets(path, advice)
+        self.advice = without_secrets(path, advice) if advice else None
         message = with_advice(self.problem, self.advice)
         super().__init__(path, printable.line(f"{path}: {message}" if path else message, 5000))
         self.message = message

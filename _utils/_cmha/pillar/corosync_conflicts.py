@@ -11,7 +11,7 @@ from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
 from _cmha.pillar.validators import SiteError
 from _cmha.util import masking
-from _cmha.util.advised import Advised
+from _cmha.util.findings import WARNING, Finding
 from _cmha.util.mappings import mapping
 
 _MOST_COMMANDS = 32
@@ -287,7 +287,7 @@ def times(pair, at):
     """
     wrong = corosync_totem.wrong_time(pair["corosync"]["totem"], None)
     if wrong:
-        raise SiteError(at("totem", wrong[0]), wrong[1])
+        raise SiteError.of(at("totem", wrong[0]), wrong[1])
 
 
 def tie_breakers(pair, at):
@@ -408,9 +408,9 @@ def heard_by_others(pairs):
     pairs
         All of the site.
 
-    Returns lines by pair, for those that come later in the list.
+    Returns findings by pair, for those that come later in the list.
     """
-    lines = {}
+    found = {}
     for index, pair in enumerate(pairs):
         for other in pairs[:index]:
             met = next(
@@ -423,14 +423,16 @@ def heard_by_others(pairs):
                 None,
             )
             if met:
-                lines.setdefault(pair["pair"], []).append(
-                    Advised(
+                found.setdefault(pair["pair"], []).append(
+                    Finding(
+                        "multicast-shared",
+                        WARNING,
                         f"Corosync of pair {other['pair']} also uses the address {met[0]} and port {met[1]}, "
                         "so on a shared network the two pairs would merge into one cluster",
                         "give the pairs mcastport values that differ by at least 2",
                     )
                 )
-    return lines
+    return found
 
 
 def _names(node):

@@ -184,13 +184,13 @@ def _unknown(pair, major, version, said):
                 continue
             problem = corosync_keys.unknown(major, section, key, value, version)
             if problem and major not in corosync_keys.PASSED_OVER.get((section, key), ()):
-                yield said.wrong(keys, problem)
+                yield said.wrong(keys, problem.text, problem.advice)
                 if major == 1 and "device" in keys:  # 1.x knows none of a device's keys
                     return
     for node in pair["nodes"]:
         for key in corosync_keys.SECTIONS["node"]:
             if problem := key in node and corosync_keys.unknown(major, "node", key, node[key]):
-                yield SiteError(said.of_node(node, key), problem)
+                yield SiteError.of(said.of_node(node, key), problem)
 
 
 def _sections(corosync):
@@ -296,7 +296,7 @@ def _check_interfaces(corosync, major, version, said):
                 raise said.wrong(keys, f"requires transport knet, but the transport is {transport}")
         wrong = corosync_totem.wrong_ping(settings, corosync["totem"], version)
         if transport == "knet" and wrong:
-            raise said.wrong(("interface", number, wrong[0]), wrong[1])
+            raise said.wrong(("interface", number, wrong[0]), wrong[1].text, wrong[1].advice)
 
 
 def _check_broadcast(corosync, major, version, said):
@@ -361,7 +361,7 @@ def _check_key(size, major, said):
 def _check_times(totem, major, said):
     wrong = corosync_totem.wrong_time(totem, major)
     if wrong:
-        raise said.wrong(("totem", wrong[0]), wrong[1])
+        raise said.wrong(("totem", wrong[0]), wrong[1].text, wrong[1].advice)
 
 
 def _check_ports(pair, said):

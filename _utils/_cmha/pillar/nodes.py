@@ -6,8 +6,7 @@ Pure functions.
 
 from _cmha.pillar import corosync_conflicts as cmha_refusals
 from _cmha.pillar.validators import SiteError
-from _cmha.util import advised, ip_addresses
-from _cmha.util.advised import Advised
+from _cmha.util import ip_addresses
 from _cmha.util.errors import refuse_all
 
 
@@ -52,10 +51,8 @@ def _mistakes(nodes, first, second, path):
                 )
             else:
                 yield SiteError(f"{at}:address", "is missing", advice=f"set {keys}")
-    at, taken = (
-        f"{path}:{second['id']}",
-        Advised(f"is also used by {first['id']}", "give each node a different value"),
-    )
+    at = f"{path}:{second['id']}"
+    taken, differ = f"is also used by {first['id']}", "give each node a different value"
     one, other = len(first["addresses"]), len(second["addresses"])
     if one and other and one != other:
         problem = (
@@ -65,7 +62,7 @@ def _mistakes(nodes, first, second, path):
             f"{at}:addresses", problem, advice="give each node one address for each link"
         )
     if "nodeid" in second and first.get("nodeid") == second["nodeid"]:
-        yield SiteError(f"{at}:nodeid", advised.prefix(f"{second['nodeid']} ", taken))
+        yield SiteError(f"{at}:nodeid", f"{second['nodeid']} {taken}", advice=differ)
     for peers, own in zip(first["addresses"], second["addresses"]) if one == other else ():
         if ip_addresses.family(peers) != ip_addresses.family(own):
             problem = (
@@ -75,7 +72,7 @@ def _mistakes(nodes, first, second, path):
             yield SiteError(f"{at}:addresses", problem)
         elif own in first["addresses"]:
             key = "address" if "address" in nodes[second["id"]] else "addresses"
-            yield SiteError(f"{at}:{key}", advised.prefix(f"{own} ", taken))
+            yield SiteError(f"{at}:{key}", f"{own} {taken}", advice=differ)
 
 
 def refuse_shared(pairs):

@@ -12,8 +12,7 @@ import re
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar.validators import SiteError
-from _cmha.util.advised import Advised
-from _cmha.util.errors import check_each
+from _cmha.util.errors import check_each, wrong_value
 from _cmha.util.mappings import mapping
 
 _PAGE_AGENT = "ocf:cm:server"
@@ -222,7 +221,7 @@ def _watched(pair, at):
     unseen = [_why_unseen(each, pair["service"]) for each, _ in monitors]
     if all(unseen):
         (key, why), (_, place_of) = unseen[0], monitors[0]
-        raise SiteError(place_of(key), why)
+        raise SiteError.of(place_of(key), why)
     for each, place_of in operations(pair, "stop", at):
         if str(each.get("on-fail")).lower() == "ignore":
             raise SiteError(
@@ -302,15 +301,15 @@ def operations(pair, name, at):
 
 
 def _why_unseen(monitor, service):
-    """Why a monitor does nothing about a dead service: the key that says so, and a line; or ``None``."""
+    """Why a monitor does nothing about a dead service: the key that says so, and a finding; or ``None``."""
     if not _recurs(monitor):
-        return "", Advised(
+        return "", wrong_value(
             f"isn't a recurring operation, so Pacemaker wouldn't detect a failure of {service}",
             "set an interval, such as 30s",
         )
     said = str(monitor.get("on-fail")).lower()
     if said == "ignore":
-        return "on-fail", Advised(
+        return "on-fail", wrong_value(
             f"is {said}, so Pacemaker wouldn't restart {service} after a failure",
             "remove this setting",
         )

@@ -54,7 +54,7 @@ def site(pillar, defaults, check_cib):
     them; and ``agent_by_host``: whether it is left to the hosts by which agent the resource is run (see
     ``with_agent``), since the default is an init script and pillar names none. Of Corosync's key it only has
     the size: ``key_size`` in bytes, ``None`` without a key (see ``authkey``). ``places`` has the pillar path
-    of all that pillar says of Corosync, for ``corosync_settings.for_version``; ``heard_by`` lines on
+    of all that pillar says of Corosync, for ``corosync_settings.for_version``; ``heard_by`` findings on
     other pairs that would hear it; ``doubts`` the warnings on its pillar, each a finding as a mapping.
     ``finds_device`` says that the quorum device's ``host`` is only its minion id, for want of an address.
 

@@ -14,9 +14,8 @@ from _cmha.corosync import quorum_device
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import site as cmha_site
-from _cmha.util import advised, limits
 from _cmha.util import commands as cmha_advice
-from _cmha.util.advised import Advised
+from _cmha.util import limits
 from _cmha.util.errors import SiteError
 from _cmha.util.findings import ERROR, Finding, only_host
 from _cmha.util.mappings import mapping
@@ -80,8 +79,8 @@ def read(pillars, defaults, only=None, unread=None):
             for each in error.mistakes:
                 errors.append(each.to_finding().at(name))
         except ValueError as error:
-            line = advised.of_error(error)
-            errors.append(advised.to_finding("pillar-inconsistent", ERROR, line).at(name))
+            advice = error.advice if isinstance(error, _InconsistentError) else None
+            errors.append(Finding("pillar-inconsistent", ERROR, str(error), advice).at(name))
         except Exception as error:
             # the other sites go on, and whoever reads the log can tell why
             log.exception("can't read the pillar of site %s", name)
@@ -351,6 +350,14 @@ def _by_site(pillars):
     return grouped
 
 
+class _InconsistentError(ValueError):
+    """The pillars of a site's hosts don't go together."""
+
+    def __init__(self, text, advice):
+        super().__init__(text)
+        self.advice = advice
+
+
 def _site(minions, pillars, defaults, unread):
     pillar = pillars[minions[0]]
     site = cmha_site.site(pillar, defaults, cib_declared.check_whole)
@@ -366,11 +373,11 @@ def _site(minions, pillars, defaults, unread):
             where = f"{node['id']} is listed in pair {node['pair']}"
             if near:
                 text = f"{where}, but no minion of that name has this pillar"
-                raise ValueError(Advised(text, f"did you mean {near}?"))
+                raise _InconsistentError(text, f"did you mean {near}?")
             advice = (
                 "assign the site's pillar to this minion, and check that its Salt key is accepted"
             )
-            raise ValueError(Advised(f"{where}, but its own pillar has no cmha key", advice))
+            raise _InconsistentError(f"{where}, but its own pillar has no cmha key", advice)
         other = name_in(pillars[node["id"]])
         if other != site["site"]:
             raise ValueError(
@@ -380,7 +387,7 @@ def _site(minions, pillars, defaults, unread):
     for minion in minions:
         if pillars[minion] != pillar:
             text = f"{minions[0]} and {minion} have different cmha pillars"
-            raise ValueError(Advised(text, "give all hosts of a site the same pillar"))
+            raise _InconsistentError(text, "give all hosts of a site the same pillar")
         if minion not in {pair["qnetd"] for pair in site["pairs"]}:
             cmha_site.pair_of(site, minion)
     return site

@@ -15,9 +15,8 @@ from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar.forms import takes
-from _cmha.util import advised, masking, posix_regex
-from _cmha.util.advised import Advised
-from _cmha.util.errors import SiteError, described, matching, suggest, with_advice
+from _cmha.util import masking, posix_regex
+from _cmha.util.errors import SiteError, described, matching, suggest, with_advice, wrong_value
 
 _NAME = re.compile(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?")
 _LONGEST_NAME = 255  # of a host in DNS; site, pair and cluster have no longer one
@@ -99,7 +98,7 @@ def need_mapping(value, path):
     # of a text that is a key and its value, the value may be a secret
     word = _word_of(value) if isinstance(value, str) else None
     if word and (cib_values.is_secret(word) or _SEPARATED.match(value)):
-        raise SiteError(below(path, word), _no_space(value))
+        raise SiteError.of(below(path, word), _no_space(value))
     raise SiteError(path, f"is {described(value)}, but must be a mapping")
 
 
@@ -118,7 +117,7 @@ def need_values(value, path):
         word = _word_of(str(key))
         is_secret = word in ("authkey", *cmha_fence_passwords.said())
         if each is None and word != str(key) and (is_secret or not secrets):
-            raise SiteError(below(path, word), _no_space(str(key)))
+            raise SiteError.of(below(path, word), _no_space(str(key)))
         if each is None and secrets and not (is_secret and word == str(key)):
             raise SiteError(
                 path,
@@ -138,7 +137,7 @@ def _word_of(text):
 
 def _no_space(text):
     what = "a no-break space" if text.partition(":")[2].startswith("\xa0") else "no space"
-    return Advised(f"has {what} after its colon", "write NAME: VALUE")
+    return wrong_value(f"has {what} after its colon", "write NAME: VALUE")
 
 
 # Neither a URL nor an address of IPv6
@@ -341,8 +340,8 @@ def address(value, path):
     address = _ip_address(value, path, hint)
     for is_such, what in _NO_NODES.items():
         if is_such(address):
-            raise SiteError(
-                path, advised.prefix(f"{value} can't be reached from the peer: it is ", what)
+            raise SiteError.of(
+                path, what.preceded_by(f"{value} can't be reached from the peer: it is ")
             )
     return str(address)
 
@@ -377,17 +376,23 @@ _SURPLUS = {
 
 # What no other host can reach, or Corosync can't send to.
 _NO_NODES = {
-    lambda address: address.is_loopback: "a loopback address",
-    lambda address: address.is_unspecified: "the unspecified address",
-    lambda address: address.is_multicast: "a multicast address",
-    lambda address: address == ipaddress.ip_address("255.255.255.255"): "the broadcast address",
-    lambda address: address in ipaddress.ip_network("0.0.0.0/8"): "in the reserved range 0.0.0.0/8",
+    lambda address: address.is_loopback: wrong_value("a loopback address"),
+    lambda address: address.is_unspecified: wrong_value("the unspecified address"),
+    lambda address: address.is_multicast: wrong_value("a multicast address"),
+    lambda address: address == ipaddress.ip_address("255.255.255.255"): wrong_value(
+        "the broadcast address"
+    ),
+    lambda address: address in ipaddress.ip_network("0.0.0.0/8"): wrong_value(
+        "in the reserved range 0.0.0.0/8"
+    ),
     # of IPv4 it may be a cable between the two hosts
-    lambda address: address.version == 6 and address.is_link_local: "a link-local address",
-    lambda address: getattr(address, "ipv4_mapped", None) is not None: Advised(
+    lambda address: address.version == 6 and address.is_link_local: wrong_value(
+        "a link-local address"
+    ),
+    lambda address: getattr(address, "ipv4_mapped", None) is not None: wrong_value(
         "an IPv4-mapped address", "write the IPv4 address"
     ),
-    lambda address: address.is_reserved: "in a reserved range",
+    lambda address: address.is_reserved: wrong_value("in a reserved range"),
 }
 
 

@@ -21,10 +21,7 @@ def to_lines(data):
         ]
         shown = report if data.get("verbose") else report.get("brief", report)
         then = data.get("next", {}).get(site)  # it is printed once
-        problems = (
-            line.removesuffix(f"; {then}").removesuffix(f". {then}") for line in shown["problems"]
-        )
-        told = [*problems, *shown["outlook"]]
+        told = [*_list_problems(shown, then), *shown["outlook"]]
         found += [(f"      {line}", None) for line in told]
         if report.get("last_drill") and (report["health"] != "bad" or data.get("verbose")):
             drill = "last drill that passed" if report.get("last_failed_drill") else "last drill"
@@ -36,6 +33,14 @@ def to_lines(data):
     if data.get("verbose") and "version" in data:
         found.append((f"cmha {data['version']} on this master", None))
     return found + parts.next_steps(data)
+
+
+def _list_problems(report, then):
+    """The lines of the findings, without the site's advice."""
+    if then is None:
+        return report["problems"]
+    told = zip(to_plain(report)["findings"], report["problems"])
+    return [finding["text"] if finding["advice"] == then else line for finding, line in told]
 
 
 def _ago(moment):

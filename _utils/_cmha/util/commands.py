@@ -6,6 +6,8 @@ Pure functions.
 
 import salt.utils.yaml
 
+from _cmha.util.host_fault import HostFaultError
+
 
 def orchestrate(site, pair):
     """
@@ -61,13 +63,13 @@ def _in_yaml(name):
 
 def no_pillar(error):
     """
-    A line for a host that gets no pillar. A worker of salt-master that failed when it started answers with
-    nothing, until the next start.
+    The error of a host that gets no pillar. A worker of salt-master that failed when it started answers
+    with nothing, until the next start.
 
     error
         What Salt has raised.
     """
-    return (
-        f"the master returned no pillar for this host ({str(error).rstrip('.')}); if the error persists, "
-        "run service salt-master restart on the master"
+    return HostFaultError(
+        f"the master returned no pillar for this host ({str(error).rstrip('.')})",
+        "if the error persists, run service salt-master restart on the master",
     )

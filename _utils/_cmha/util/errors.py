@@ -9,7 +9,7 @@ from dataclasses import replace
 from itertools import islice
 from typing import Any
 
-from _cmha.util import advised, masking, printable
+from _cmha.util import masking, printable
 from _cmha.util.findings import ERROR, Finding
 
 # As ``repr`` writes them
@@ -35,12 +35,15 @@ class SiteError(Mistake):
     def __init__(
         self, path: str, problem: str, spoils: str = "", advice: str | None = None
     ) -> None:
-        problem, advice = advised.split(advised.add_advice(problem, advice))
         text = printable.line(f"pillar {path}: {masking.without_secrets(path, problem)}", 5000)
         advice = advice and printable.line(masking.without_secrets(path, advice), 5000)
         advice = with_advice(advice, _name_invisible(with_advice(text, advice)))
         super().__init__(str(path), with_advice(text, advice))
         self.text, self.advice, self.spoils = text, advice or None, spoils
+
+    @classmethod
+    def of(cls, path: str, fault: Finding) -> SiteError:
+        return cls(path, fault.text, advice=fault.advice)
 
     def __str__(self) -> str:
         return "\n".join(each.line for each in self.mistakes)
@@ -48,6 +51,11 @@ class SiteError(Mistake):
     def to_finding(self) -> Finding:
         """Of this mistake alone."""
         return Finding("pillar-invalid", ERROR, self.text, self.advice, path=self.path)
+
+
+def wrong_value(problem: str, advice: str | None = None) -> Finding:
+    """What a rule says of a value whose path only its caller knows, see ``SiteError.of``."""
+    return Finding("pillar-invalid", ERROR, problem, advice)
 
 
 def with_advice(text: str | None, advice: str | None) -> str:

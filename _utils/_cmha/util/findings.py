@@ -84,6 +84,13 @@ class Finding:
         """What a host says of itself, as the master tells it."""
         return replace(self, text=f"{host}: {self.text}", host=host)
 
+    def preceded_by(self, words: str) -> Finding:
+        return replace(self, text=words + self.text)
+
+    def advising(self, more: str) -> Finding:
+        """The finding with more advice after its own."""
+        return replace(self, advice=join(filter(None, (self.advice, more))))
+
     def followed_by(self, words: str) -> Finding:
         """The finding with more words at the end of its line."""
         if self.advice is None:
@@ -97,7 +104,7 @@ class Finding:
         return replace(self, severity=severity)
 
     def to_json(self) -> dict[str, Any]:
-        """The finding in a report, or in a host's answer."""
+        """The finding in a report."""
         fields = {key: getattr(self, key) for key in _JSON_KEYS}
         return {**fields, "facts": dict(self.facts)} if self.facts else fields
 
@@ -142,8 +149,6 @@ def to_plain(value: Any) -> Any:
     """
     if isinstance(value, Finding):
         return value.line
-    if isinstance(value, str):
-        return str(value)  # YAML can't write a subclass, such as ``Advised``
     if isinstance(value, Mapping):
         return {key: _plain_field(key, each) for key, each in value.items()}
     if isinstance(value, list):

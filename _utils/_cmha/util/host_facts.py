@@ -233,6 +233,10 @@ class SentFinding(TypedDict):
     subject: Optional[str]
 
 
+# In place of any answer, see host_findings.to_failure
+Failed = TypedDict("Failed", {"failed": list[SentFinding]})
+
+
 class OwnKey(TypedDict):
     """Corosync's key on a host, where pillar has none."""
 
@@ -283,12 +287,11 @@ class Fitness(ClouderaFacts):
     device_host: Lately[Optional[str]]  # the quorum device's address, as this host has it
     own_failover: bool  # Cloudera Manager's own failover is on
     adopts: list[str]  # the agents that a new host would take from its peer's CIB
-    watchdog: list[str]  # why SBD here doesn't suit pillar
+    watchdog: list[SentFinding]  # why SBD here doesn't suit pillar
     certified: bool  # the host has its certificate for the quorum device, or needs none
     fenced: bool  # the cluster fences
     fence_devices: list[str]  # their names in the CIB
-    no_agent: list[str]  # see cmha_fencing.strangers
-    findings: list[SentFinding]  # of the lines in watchdog and no_agent
+    no_agent: list[SentFinding]  # see cmha_fencing.strangers
     misunderstood: list[str]  # see crm_agents.misunderstood
     in_our_maintenance: bool  # the cluster is in an orchestration's maintenance mode
     paused: Optional[Pause]  # see cib.pause_mark.in_force
@@ -449,7 +452,7 @@ Leftover = TypedDict("Leftover", {"id": str, "resource": Optional[str], "node": 
 Maintenance = TypedDict("Maintenance", {"on": bool, "ours": bool})
 BlindSpot = TypedDict("BlindSpot", {"agent": str, "misses": str})
 Roles = TypedDict("Roles", {"running": list[str], "last_seen": dict[str, Time], "time": Time})
-Survival = TypedDict("Survival", {"takes_over": Optional[str], "why": list[str]})
+Survival = TypedDict("Survival", {"takes_over": Optional[str], "why": list[SentFinding]})
 QuorumDevice = TypedDict("QuorumDevice", {"state": str, "tls": bool, "votes": bool})
 Pacemaker = TypedDict("Pacemaker", {"version": str, "feature_set": FeatureSet})
 System = TypedDict("System", {"booted": Time, "corosync": Optional[str]})
@@ -459,8 +462,8 @@ Change = TypedDict("Change", {"old": Setting, "new": Setting})
 
 
 class Health(ClouderaFacts):
-    hangs: list[str]  # lines on daemons that are there and don't answer
-    recovers: list[str]  # lines on those that pacemakerd restarts by itself
+    hangs: list[SentFinding]  # daemons that are there and don't answer
+    recovers: list[SentFinding]  # those that pacemakerd restarts by itself
     corosync: Optional[bool]  # Corosync runs; None when it hangs
     cluster: Optional[Cluster]  # see crm.status; None where none runs, or none answers
     leftovers: list[Leftover]  # the constraints that a move has left
@@ -482,23 +485,22 @@ class Health(ClouderaFacts):
     api: Optional[ApiAnswer]  # only of the active MGMT host, with a login in pillar
     frozen: Optional[str]  # how the service's own process hangs
     frozen_pid: Optional[int]  # the id of that process
-    unable: list[str]  # why this host couldn't start the service
+    unable: list[SentFinding]  # why this host couldn't start the service
     survival: dict[str, Survival]  # see crm_forecast.survival
     twice: list[str]  # the nodes that would both run the service when the network is cut
     depends: list[str]  # why the service here stops when the other node dies
-    unfenced: list[str]  # why the active host couldn't fence its peer, though fencing is on
+    unfenced: list[SentFinding]  # why the active host couldn't fence its peer, though fencing is on
     due_devices: list[str]  # see crm_forecast.list_due_devices
     hasty_devices: list[str]  # see fencing.stop_timeout.list_lacking
-    duel: list[str]  # why both hosts would be fenced when the network is cut
+    duel: list[SentFinding]  # why both hosts would be fenced when the network is cut
     unsure: Optional[str]  # why survival can't be foreseen
     pillar: Optional[str]  # a digest; None where something hangs, or no pillar comes
-    wrong: Optional[str]  # what is wrong with pillar or platform, which the next four need
-    drift: list[str]  # what isn't as pillar says, or as the file on disk says
+    wrong: list[SentFinding]  # what is wrong with pillar or platform, which the next four need
+    drift: list[SentFinding]  # what isn't as pillar says, or as the file on disk says
     at_boot: Optional[list[str]]  # the daemons that start at boot
     device: Optional[QuorumDevice]  # see cmha_qdevice.status; None too where Corosync is down
     disks: dict[str, Optional[str]]  # see cmha_sbd.disks_found
     pacemaker: Optional[Pacemaker]  # the installed one
-    findings: list[SentFinding]  # of each line in hangs, recovers, survival and drift
     host: System  # the last boot, and Corosync's version
     self_heal: Optional[SelfHeal]  # None unless the CIB has its constraint
     start_guard: Optional[StartGuard]  # None unless it is off or broken

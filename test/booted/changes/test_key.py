@@ -275,8 +275,8 @@ def test_a_second_link_over_ipv6_carries_the_cluster_alone(lab):
         lab.on("cms1", "iptables", "-D", "INPUT", *drop)
         assert re.findall(r"nodeid: +2:\s+(\w+)", links) == ["disconnected", "connected"]
         assert [each["status"] for each in members.values()] == ["joined", "joined"]
-        assert drift == [
-            "Corosync's link 0 to the other host is down; check that link's network, and the firewalls"
+        assert [(each["code"], each["text"]) for each in drift] == [
+            ("corosync-link-down", "Corosync's link 0 to the other host is down")
         ]
         wait_for(lab, "cms1", "! corosync-cfgtool -s | grep -q 'disconnected'")
     with uninterrupted(lab):

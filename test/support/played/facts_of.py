@@ -3,7 +3,6 @@
 import functools
 import time
 import urllib.parse
-from types import SimpleNamespace
 from typing import NamedTuple
 
 import facts
@@ -267,8 +266,7 @@ def _forecast(pair, host):
         code, why = "survivor-has-no-quorum", [_NO_QUORUM]
     elif not place(pair.candidates([peer]), None):
         code, why = "failover-blocked", [f"Pacemaker keeps it from {peer.name}"]
-    findings = [{"code": code, "text": each, "advice": None, "subject": None} for each in why]
-    return SimpleNamespace(takes_over=None if why else peer.name, why=why, findings=findings)
+    return {"takes_over": None if why else peer.name, "why": [facts.sent(code, it) for it in why]}
 
 
 def _leftovers(pair):
@@ -289,9 +287,9 @@ def _of_cluster(pair, host):
         if host.maintenance == "pause"
         else None,
         "leftovers": _leftovers(pair),
-        "unable": [fault] if fault else [],
+        "unable": facts.faults("unable", fault) if fault else [],
         "self_heal": None if Flaw.NO_HEALER in host.flaws else {"runs": True, "line": None},
-        "unfenced": _ask_devices(pair, pair.peer(host))
+        "unfenced": facts.faults("unfenced", *_ask_devices(pair, pair.peer(host)))
         if host is pair.where and pair.peer(host).is_member
         else [],
     }
@@ -299,15 +297,10 @@ def _of_cluster(pair, host):
         has_failed = pair.failures.get((host, pair.resource)) == "start"
         text, advice = f"Pacemaker keeps {pair.resource} from {host.name}", "crm_resource --cleanup"
         code = "resource-failed" if has_failed else "blocked-by-node-attribute"
-        found["unable"].append(f"{text}; {advice}")
-        found["findings"] = [{"code": code, "text": text, "advice": advice, "subject": None}]
+        found["unable"].append(facts.sent(code, text, advice=advice))
     if is_started:
-        forecast = _forecast(pair, host)
         found["since"] = {pair.where.name: _epoch(pair, pair.since)}
-        found["survival"] = {
-            pair.where.name: {"takes_over": forecast.takes_over, "why": forecast.why}
-        }
-        found["findings"] = forecast.findings
+        found["survival"] = {pair.where.name: _forecast(pair, host)}
     if is_started and host is pair.where and pair.peer(host).is_member and lacks_vote(pair, host):
         lost = f"if {pair.peer(host).name} dies, {pair.resource} stops on {host.name}, too"
         found["depends"] = [f"{lost}: the cluster would lose quorum"]

@@ -4,6 +4,7 @@ import contextlib
 import functools
 from types import SimpleNamespace
 
+import facts
 from masters import PAIR, FakeMaster
 
 from played import facts_of, guard, mishaps
@@ -221,7 +222,7 @@ class _Jobs:
         return [place([self.pair.where, *returned], self.pair.where).name]
 
     def crm_forecast_unfenced(self, node):
-        return facts_of.unfenced(self.pair, self.pair.host(node))
+        return facts.faults("unfenced", *facts_of.unfenced(self.pair, self.pair.host(node)))
 
     def crm_forecast_ended_alone(self):
         return self.host.has_cluster and facts_of.lacks_vote(self.pair, self.host)

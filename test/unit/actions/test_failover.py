@@ -1,6 +1,7 @@
 """Failover: what it refuses, in which order it acts, and what it says of it."""
 
 import pytest
+from facts import faults
 from pair_at_master import FAILURE, LEFTOVER, STAYS, fails
 
 MOVED = {
@@ -74,7 +75,7 @@ def test_constraints_are_cleared_where_nobody_is_merely_online(failover, pair, a
 def test_a_move_that_pacemaker_would_not_make_says_why(failover, pair, monkeypatch):
     pair.foreseen = []
     health = pair.answers["cmha_host.health"]
-    why = {"cms1": {"takes_over": None, "why": ["cm has is-managed=false"]}}
+    why = {"cms1": {"takes_over": None, "why": faults("why", "cm has is-managed=false")}}
     pair.answers["cmha_host.health"] = lambda *asked: {**health(*asked), "survival": why}
     assert failover()["error"].endswith("Its planned actions are: none; cm has is-managed=false")
 

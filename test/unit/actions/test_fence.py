@@ -1,6 +1,7 @@
 """A node that is fenced on a person's word."""
 
 import pytest
+from facts import faults
 from masters import PAIR
 from pair_at_master import fails
 
@@ -124,7 +125,7 @@ def test_a_service_that_nobody_would_take_over_keeps_its_host(fence, pair, actio
     health = pair.health
     pair.answers["cmha_host.health"] = lambda host, known: {
         **health(host, known),
-        "survival": {"cms1": {"takes_over": None, "why": ["for a reason"]}},
+        "survival": {"cms1": {"takes_over": None, "why": faults("why", "for a reason")}},
     }
     error = fence(confirm=True)["error"]
     assert error == "refused, nothing was fenced: cm would not fail over: for a reason"

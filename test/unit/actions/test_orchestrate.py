@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from _cmha.util.findings import ERROR, Finding
+from _cmha.util.findings import ERROR, WARNING, Finding
 
 CMS = {"pair": "cms", "nodes": [{"id": "h1"}, {"id": "h2"}]}
 GOOD, BAD = (
@@ -340,7 +340,10 @@ def test_a_pair_whose_hosts_cannot_fence_each_other_is_a_warning(orchestration, 
         "twice": [],
         "maintenance": "off",
         "device": {},
-        "fencing": {"unable": {"h1": ["no device can fence cms2"]}, "unclean": []},
+        "fencing": {
+            "unable": {"h1": [Finding("cannot-fence", WARNING, "no device can fence cms2")]},
+            "unclean": [],
+        },
         # as Pacemaker's fencer, which may go on with a device that was renamed
         "drift": {"h2": ["Pacemaker would fence with old"]},
         "findings": [],

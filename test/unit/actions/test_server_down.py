@@ -162,7 +162,7 @@ def test_a_pair_that_can_not_be_judged_spoils_no_other(monkeypatch):
 
     def health(host, known):
         if known["service"] == "server":
-            return facts.health({"dc": "cms1"}, since=None, unable=7)
+            return {**facts.health({"dc": "cms1"}, since=None), "unable": 7}
         return healthy.health(host, known)
 
     monkeypatch.setattr(pairs, "Master", FakeMaster({"cmha_host.health": health}))

@@ -4,7 +4,7 @@ import copy
 import re
 
 import pytest
-from facts import NEEDS, answer
+from facts import NEEDS, answer, sent
 from pillars import IPMI, OF_CMS, SITE, with_
 
 from _cmha.util.findings import lines
@@ -810,7 +810,11 @@ def test_a_vote_that_decides_nothing_is_a_warning(judge, facts, policy, lines):
 
 def test_a_fence_agent_that_nobody_knows(judge, facts):
     facts["cms2"]["no_agent"] = [
-        "fence-cms1: there is no fence_ipmlan; did you mean fence_ipmilan?"
+        sent(
+            "fence-agent-missing",
+            "fence-cms1: there is no fence_ipmlan",
+            advice="did you mean fence_ipmilan?",
+        )
     ]
     assert judge(facts, SITE)[0] == [
         "cms2: fence-cms1: there is no fence_ipmlan; did you mean fence_ipmilan?"
@@ -818,7 +822,9 @@ def test_a_fence_agent_that_nobody_knows(judge, facts):
 
 
 def test_a_watchdog_that_is_not_there(judge, facts):
-    facts["cms2"]["watchdog"] = ["stonith-watchdog-timeout is 10s, and SBD doesn't run here: …"]
+    facts["cms2"]["watchdog"] = [
+        sent("sbd-unfit", "stonith-watchdog-timeout is 10s, and SBD doesn't run here: …")
+    ]
     assert judge(facts, SITE)[0] == [
         "cms2: stonith-watchdog-timeout is 10s, and SBD doesn't run here: …"
     ]

@@ -1,7 +1,7 @@
 """What preflight says of each protection."""
 
 import pytest
-from facts import answer
+from facts import answer, sent
 from pillars import IPMI, SITE
 from wording import has_facts
 
@@ -72,7 +72,7 @@ def test_a_frozen_host_that_nobody_fences_goes_on_serving(judge):
 
 
 def test_a_host_on_which_sbd_could_not_start_is_refused_by_name(judge, facts):
-    facts["cms2"]["watchdog"] = ["systemd holds the watchdog softdog"]
+    facts["cms2"]["watchdog"] = [sent("sbd-unfit", "systemd holds the watchdog softdog")]
     (error,), _ = judge(QNETD)
     assert has_facts(error.line, "cms2 … systemd holds")
 

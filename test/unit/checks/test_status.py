@@ -6,7 +6,7 @@ import re
 import pytest
 from facts import FAILURE as MONITOR_FAILED
 from facts import FLAGS as NODE
-from facts import answer, health, sent
+from facts import answer, as_sent, health, sent
 
 from _cmha.checks.outlook import outlook as after_a_command
 from _cmha.util.findings import to_plain
@@ -74,6 +74,7 @@ STOPPED = view(corosync=False, cluster=None, maintenance=None, since={}, surviva
 @pytest.fixture
 def judge(pure):
     def judged(facts, silent=(), **settings):
+        facts = {host: as_sent(each) for host, each in facts.items()}
         return to_plain(pure("checks.status").judge({**PAIR, **settings}, facts, dict(silent)))
 
     return judged
@@ -695,8 +696,9 @@ def test_a_silent_host_is_not_said_to_lack_anything_at_boot(judge, facts):
 
 def test_what_to_do_about_drift_is_said_once_for_a_host(judge, facts):
     own = "a device is old; stonith_admin --deregister it"
-    facts[CMS1].update(drift=["x", "y", own])
-    facts[CMS2].update(drift=[own])
+    old = sent("pillar-drift", "a device is old", advice="stonith_admin --deregister it")
+    facts[CMS1].update(drift=["x", "y", old])
+    facts[CMS2].update(drift=[old])
     assert judge(facts)["problems"] == [
         f"{CMS1}: x",
         f"{CMS1}: y; salt-run cmha.plan shows what an orchestration would change",
@@ -933,8 +935,8 @@ def test_what_the_active_host_lacks_is_no_hindrance(judge, facts):
 def test_why_is_not_said_twice(judge, facts):
     see(facts, nodes={"cms1": {"online": True, **NODE}, "cms2": {**NODE, "online": False}})
     for each in facts.values():
-        each["survival"] = {"cms1": {"takes_over": None, "why": ["cms2 is offline"]}}
-        each["findings"] = [sent("node-not-online", "cms2 is offline", "cms2")]
+        offline = sent("node-not-online", "cms2 is offline", "cms2")
+        each["survival"] = {"cms1": {"takes_over": None, "why": [offline]}}
     assert judge(facts)["problems"] == ["if cms1 dies, cm can't fail over: cms2 is offline"]
 
 
@@ -1043,8 +1045,8 @@ def test_a_daemon_that_hangs(judge, facts):
 
 
 def test_a_daemon_that_only_watches_hinders_nobody(judge, facts):
-    facts[CMS2].update(hangs=["pacemakerd hangs: it is stopped"], cluster=None, survival={})
-    facts[CMS2]["findings"] = [sent("daemon-stopped", *facts[CMS2]["hangs"], "pacemakerd")]
+    stopped = sent("daemon-stopped", "pacemakerd hangs: it is stopped", "pacemakerd")
+    facts[CMS2].update(hangs=[stopped], cluster=None, survival={})
     report = judge(facts)
     assert report["survival"]["cms1"]["takes_over"] == "cms2"
     assert report["problems"] == [f"{CMS2}: pacemakerd hangs: it is stopped"]
@@ -1061,7 +1063,7 @@ def test_daemons_that_hang_on_both(judge, facts):
 
 
 def test_a_wrong_pillar_hides_nothing(judge, facts):
-    facts[CMS1].update(wrong="pillar cmha:x: no", at_boot=None)
+    facts[CMS1].update(wrong=["pillar cmha:x: no"], at_boot=None)
     report = judge(facts)
     assert (report["health"], report["problems"]) == ("poor", [f"{CMS1}: pillar cmha:x: no"])
     assert report["service"]["nodes"] == ["cms1"]
@@ -1225,7 +1227,9 @@ def test_an_active_host_that_could_not_fence_the_other(judge, facts, pure):
     report = judge(facts)
     said = f"{CMS1}: no fence device that answers can fence cms2: x"
     assert (report["health"], report["problems"]) == ("poor", [said])
-    assert pure("checks.status").warnings(report) == [said]
+    status = pure("checks.status")
+    report = status.judge(PAIR, {host: as_sent(each) for host, each in facts.items()}, {})
+    assert status.warnings(report) == [said]
 
 
 @pytest.mark.parametrize(
@@ -1273,8 +1277,8 @@ def test_an_active_node_that_is_lost_and_not_fenced_serves_nobody(judge, facts, 
         for name in ("cms1", "cms2")
     }
     see(facts, fencing=True, nodes=nodes, dc="cms2")
-    facts[CMS2]["survival"] = {"cms1": {"takes_over": None, "why": [why]}}
-    facts[CMS2]["findings"] = [sent("cannot-fence" if "fence" in why else "failover-blocked", why)]
+    cause = sent("cannot-fence" if "fence" in why else "failover-blocked", why)
+    facts[CMS2]["survival"] = {"cms1": {"takes_over": None, "why": [cause]}}
     report = judge(facts, {CMS1: "cms1 is mute"})
     assert (report["health"], report["service"]["nodes"]) == ("bad", ["cms1"])
     assert report["problems"][0] == (

@@ -71,7 +71,7 @@ def test_every_word_is_known_to_a_major_that_knows_its_key(keys):
 
 def test_every_hint_is_a_key_that_its_major_knows(keys):
     for (section, key, major), instead in keys.INSTEAD.items():
-        assert keys.unknown(major, section, key, "x").endswith(f"this key; use {instead}")
+        assert keys.unknown(major, section, key, "x").line.endswith(f"this key; use {instead}")
         assert instead in of_major(keys, major, section)
 
 
@@ -93,4 +93,5 @@ def test_every_hint_is_a_key_that_its_major_knows(keys):
     ],
 )
 def test_unknown(keys, asked, problem):
-    assert keys.unknown(*asked) == problem
+    finding = keys.unknown(*asked)
+    assert (finding and finding.line) == problem

@@ -95,7 +95,8 @@ def test_whether_messages_are_authenticated(totem, major, settings, authenticate
 def test_what_corosync_does_not_start_with(totem, major, key, values, problem):
     good, bad = values
     assert totem.wrong_time({key: good}, major) is None
-    assert totem.wrong_time({key: bad}, major) == (key, problem)
+    place, finding = totem.wrong_time({key: bad}, major)
+    assert (place, finding.line) == (key, problem)
 
 
 @pytest.mark.parametrize(

@@ -4,6 +4,8 @@ import pytest
 from pillars import IPMI, OF_CMS, with_
 from wording import has_facts
 
+from _cmha.util.findings import lines
+
 
 @pytest.fixture
 def fencing(pure):
@@ -61,7 +63,7 @@ def test_a_bmc_that_is_slower_than_the_delay(fencing, pure, declared, takes, tol
     """The other host may fence, too, before it is off."""
     cib = pure("cib.configuration")
     there = cib.difference(cib.empty(), {"primitives": declared})["xml"]
-    said = " ".join(fencing.duel(cib.model(there), ["cms1", "cms2"], takes))
+    said = " ".join(lines(fencing.duel(cib.model(there), ["cms1", "cms2"], takes)))
     assert bool(said) == bool(told)
     assert all(each in said for each in told)
 

@@ -21,13 +21,17 @@ from asked_host import (
     VOTES,
     with_fencing,
 )
-from facts import NEEDS
+from facts import NEEDS, sent
 from salt.exceptions import CommandExecutionError, SaltClientError
 
 from _cmha.checks import host_findings
-from _cmha.util.findings import WARNING, Finding
+from _cmha.util.findings import WARNING, Finding, lines
 
 # --- several answers at once ---------------------------------------------------------------------
+
+
+def lines_of(findings):
+    return lines(host_findings.from_json(findings))
 
 
 def test_pillar_is_compiled_for_each_answer_or_once_for_several(host, there):
@@ -172,7 +176,6 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "started": [],
         "outside": True,
         "no_agent": [],
-        "findings": [],
         "misunderstood": [],
         "in_our_maintenance": False,
         "paused": None,
@@ -363,7 +366,6 @@ def test_health(host, there, pure):
         "api": None,
         "frozen": None,
         "frozen_pid": None,
-        "findings": [],
         "unable": [],
         "survival": SURVIVAL,
         "twice": [],
@@ -372,7 +374,7 @@ def test_health(host, there, pure):
         "unfenced": [],
         "unsure": None,
         "pillar": pure("pillar.site").digest(there.pillar),
-        "wrong": None,
+        "wrong": [],
         "pacemaker": {"version": "2.1.5", "feature_set": "3.16.1"},
         "host": {"booted": 1_700_000_000, "corosync": "3.1.7"},
         "drift": [],
@@ -435,10 +437,12 @@ def test_a_node_without_the_certificate_that_it_needs(host, there, tls, wants):
 
 @pytest.mark.parametrize("packages", [None, ["fence-mine"]])
 def test_an_agent_whose_package_is_named_is_installed(host, there, packages):
-    there.says["cmha_fencing.strangers"] = ["there is no fence_mine"]
+    there.says["cmha_fencing.strangers"] = [
+        Finding("fence-agent-missing", WARNING, "there is no fence_mine")
+    ]
     if packages:
         there.pillar["fencing"] = {"packages": packages}
-    assert host.fitness()["no_agent"] == ([] if packages else ["there is no fence_mine"])
+    assert lines_of(host.fitness()["no_agent"]) == ([] if packages else ["there is no fence_mine"])
 
 
 @pytest.mark.parametrize(("runs", "device"), [(True, VOTES), (False, None)])
@@ -500,7 +504,7 @@ def test_drift_of_the_file_of_memory_of_packages_and_of_the_cib(host, there):
             "crm_change.plan": lambda *_: {"changes": {"properties:x": change}},
         }
     )
-    assert host.health()["drift"] == [
+    assert lines_of(host.health()["drift"]) == [
         "corosync.conf says quorum.two_node 0, but pillar says 1",
         "Corosync runs with totem.token 1, but corosync.conf says 2",
         "package corosync is 1, but pillar says 2",
@@ -517,7 +521,7 @@ def test_drift_of_the_file_of_memory_of_packages_and_of_the_cib(host, there):
 )
 def test_an_sbd_that_is_to_go_or_to_lose_its_disk_is_drift(host, there, pending, told):
     there.says.update({"cmha_corosync.running": True, "cmha_sbd.pending": pending})
-    assert [line.startswith(told) for line in host.health()["drift"]] == [True]
+    assert [line.startswith(told) for line in lines_of(host.health()["drift"])] == [True]
 
 
 def test_a_cib_that_can_not_be_compared_is_drift_too(host, there):
@@ -525,7 +529,7 @@ def test_a_cib_that_can_not_be_compared_is_drift_too(host, there):
         raise CommandExecutionError("cms1: the id is taken")
 
     there.says.update({"crm.query": CIB, "crm_change.plan": refuses})
-    assert host.health()["drift"] == ["cms1: the id is taken"]
+    assert lines_of(host.health()["drift"]) == ["the id is taken"]
 
 
 def test_what_starts_at_boot(host, there):
@@ -546,7 +550,7 @@ def test_a_key_that_is_not_pillars_is_drift(host, there):
         "there": True,
         "changes": {"key": secret},
     }
-    assert host.health()["drift"] == ["/etc/corosync/authkey differs from pillar in: key"]
+    assert lines_of(host.health()["drift"]) == ["/etc/corosync/authkey differs from pillar in: key"]
 
 
 # --- pending, plan, causes, service --------------------------------------------------------------
@@ -621,8 +625,10 @@ def test_a_watchdog_is_compared_with_the_quorum_device(host, there):
     }
     there.pillar["corosync"] = {"quorum": {"device": device}}
     there.says.update({"crm.query": CIB, "crm.status": FENCING, "cmha_corosync.running": True})
-    there.says["cmha_sbd.too_quick"] = lambda properties, sync_timeout: f"it waits {sync_timeout}"
-    assert "it waits 40000" in host.health(KNOWN)["drift"]
+    there.says["cmha_sbd.too_quick"] = lambda properties, sync_timeout: Finding(
+        "sbd-unfit", WARNING, f"it waits {sync_timeout}"
+    )
+    assert sent("watchdog-timeout-too-short", "it waits 40000") in host.health(KNOWN)["drift"]
 
 
 def test_a_controller_that_hangs_hides_nothing_of_fencing(host, there):
@@ -631,7 +637,10 @@ def test_a_controller_that_hangs_hides_nothing_of_fencing(host, there):
 
     there.says.update({"crm.query": CIB, "crm.status": FENCING, "crm.node": late})
     found = host.health(KNOWN)
-    assert (found["unfenced"], found["answers"]) == (["crm_node doesn't answer within 4 s"], True)
+    assert (lines_of(found["unfenced"]), found["answers"]) == (
+        ["crm_node doesn't answer within 4 s"],
+        True,
+    )
 
 
 @pytest.mark.parametrize("said", [True, False])
@@ -643,12 +652,12 @@ def test_before_pacemaker_says_whether_it_fences_the_cib_does(host, there, said)
 
 def test_a_configuration_that_is_saved_no_more_is_drift(host, there):
     there.says.update({"crm.query": CIB, "cib_disk.outdated": ["0.9", "0.12"]})
-    (line,) = [each for each in host.health(KNOWN)["drift"] if "0.9 is saved" in each]
+    (line,) = [each for each in lines_of(host.health(KNOWN)["drift"]) if "0.9 is saved" in each]
     assert line.endswith(
         "free up space in /var/lib/pacemaker/cib, then run salt cms1 cib_disk.save"
     )
     there.pillar["pairs"]["cms"]["role"] = "sever"
-    assert host.health(KNOWN)["drift"] == [line]
+    assert lines_of(host.health(KNOWN)["drift"]) == [line]
 
 
 def test_a_secret_is_compared_with_pillar_as_it_is_now(host, there):
@@ -670,7 +679,7 @@ def test_a_password_that_differs_is_drift(host, there):
     there.says.update({"crm.query": CIB, "cmha_fencing.unkept_passwords": ["fence-cms2"]})
     assert any(
         line.startswith("the password file of fence-cms2 differs from pillar")
-        for line in host.health(KNOWN)["drift"]
+        for line in lines_of(host.health(KNOWN)["drift"])
     )
 
 
@@ -684,7 +693,7 @@ def test_a_device_that_only_the_fencer_has_is_drift(host, there, on):
         "it; on this host: stonith_admin --deregister fence-old (if this warning persists: pkill -KILL -x "
         "pacemaker-fence; Pacemaker "
     )
-    assert any(each.startswith(line) for each in host.health(KNOWN)["drift"]) is on
+    assert any(each.startswith(line) for each in lines_of(host.health(KNOWN)["drift"])) is on
 
 
 def test_what_a_start_did_not_bring(host, there):
@@ -786,7 +795,7 @@ def test_a_master_that_gives_no_pillar_is_one_line_and_hides_nothing(host, there
         "service salt-master restart on the master"
     )
     found = host.health(KNOWN)
-    assert (found["wrong"], found["pillar"]) == (line, None)
+    assert (lines_of(found["wrong"]), found["pillar"]) == ([line], None)
     seen = ("cluster", "service", "answers", "since", "survival", "unable", "hangs")
     assert {key: found[key] for key in seen} == {key: good[key] for key in seen}
     for function in (host.fitness, host.pending, host.plan, host.service):
@@ -830,7 +839,7 @@ def test_a_wrong_pillar_hides_nothing(host, there):
     good = host.health(KNOWN)
     there.pillar["pairs"]["cms"]["role"] = "sever"
     found = host.health(KNOWN)
-    assert "cmha:pairs:cms:role: is 'sever', but must be server" in found["wrong"]
+    assert "cmha:pairs:cms:role: is 'sever', but must be server" in found["wrong"][0]["text"]
     seen = ("cluster", "service", "answers", "since", "survival", "unable", "hangs")
     assert {key: found[key] for key in seen} == {key: good[key] for key in seen}
     assert (found["at_boot"], found["drift"]) == (None, [])
@@ -843,9 +852,9 @@ def test_a_pillar_that_is_wrong_about_another_pair_only_is_told_and_compared_wit
     for other in ({}, None, {"nodes": 7}, {**there.pillar["pairs"]["mgmt"], "role": "sever"}):
         there.pillar["pairs"]["mgmt"] = other
         found = host.health(KNOWN)
-        wrong, mistakes = found.pop("wrong"), host_findings.from_json(found.pop("findings"))
-        assert "cmha:pairs:mgmt" in wrong
-        assert [each.line for each in mistakes] == wrong.splitlines()
+        wrong = found.pop("wrong")
+        assert "cmha:pairs:mgmt" in wrong[0]["text"]
+        assert {each["code"] for each in wrong} == {"pillar-invalid"}
         assert found.pop("pillar") != good["pillar"]
         assert found == {key: good[key] for key in found}
         assert host.pending(planned=True)["corosync"] == {}
@@ -857,8 +866,11 @@ def test_a_daemon_that_is_stopped_is_not_waited_for(host, there):
     for name in ("crm.running", "crm.query", "crm.status", "crm_forecast.survival"):
         there.says[name] = lambda *_: pytest.fail("it would wait")
     found = host.health(KNOWN)
-    assert (found["hangs"], found["recovers"]) == (["pacemaker-based hangs: it is stopped"], [])
-    assert (found["cluster"], found["survival"], found["wrong"]) == (None, {}, None)
+    assert (lines_of(found["hangs"]), lines_of(found["recovers"])) == (
+        ["pacemaker-based hangs: it is stopped"],
+        [],
+    )
+    assert (found["cluster"], found["survival"], found["wrong"]) == (None, {}, [])
     assert found["pillar"] is None
     assert found["service"] == {
         "running": True,
@@ -875,10 +887,10 @@ def test_a_daemon_that_pacemaker_has_given_up_is_told(host, there, monkeypatch, 
     monkeypatch.setattr(salt.utils.systemd, "booted", lambda: systemd)
     there.says.update({"crm.query": CIB, "cmha_daemons.missing": ["pacemaker-attrd"]})
     found = host.health(KNOWN)
-    (line,) = found["recovers"]
+    (line,) = lines_of(found["recovers"])
     assert line.startswith("pacemaker-attrd isn't running, and Pacemaker doesn't restart it")
     assert ("then service pacemaker start" in line) is not systemd
-    assert (found["hangs"], found["cluster"]) == (
+    assert (lines_of(found["hangs"]), found["cluster"]) == (
         [],
         {**GOOD, "goes_on": False, "is_manual": False},
     )
@@ -891,14 +903,16 @@ def test_a_tool_that_does_not_come_back_is_told(host, there, name):
 
     there.says.update({"crm.query": CIB, "cmha_corosync.running": True, name: late})
     found = host.health(KNOWN)
-    assert found["hangs"] == ["x hangs: crm_mon doesn't answer within 4 s"]
+    assert lines_of(found["hangs"]) == ["x hangs: crm_mon doesn't answer within 4 s"]
     assert found["answers"] is True
 
 
 def test_who_would_run_it_twice_when_the_network_is_cut(host, there):
     there.says.update({"crm.query": CIB, "crm_forecast.stays": lambda node, _: node == "cms1"})
     assert host.health(KNOWN)["twice"] == ["cms1", "cms2"]
-    there.says["crm_forecast.survival"] = {"cms1": {"takes_over": None, "why": ["x"]}}
+    there.says["crm_forecast.survival"] = {
+        "cms1": {"takes_over": None, "why": [Finding("failover-blocked", WARNING, "x")]}
+    }
     assert host.health(KNOWN)["twice"] == []
 
 
@@ -924,10 +938,12 @@ def test_whether_the_active_host_could_fence_the_other(host, there, cluster, own
             "crm.query": CIB,
             "crm.status": cluster,
             "crm.node": own,
-            "crm_forecast.unfenced": lambda node: [f"no device for {node}"],
+            "crm_forecast.unfenced": lambda node: [
+                Finding("cannot-fence", WARNING, f"no device for {node}")
+            ],
         }
     )
-    assert host.health(KNOWN)["unfenced"] == [f"no device for {node}" for node in asked]
+    assert lines_of(host.health(KNOWN)["unfenced"]) == [f"no device for {node}" for node in asked]
 
 
 def test_nobody_can_simulate(host, there):
@@ -940,9 +956,9 @@ def test_nobody_can_simulate(host, there):
 
 
 def test_why_it_could_not_start_here(host, there):
-    told = {**TOLD, "fault": "lsb:x isn't there"}
+    told = {**TOLD, "fault": Finding("service-cannot-start", WARNING, "lsb:x isn't there")}
     there.says.update({"crm.query": CIB, "cmha_resource_agent.seen": told})
-    assert host.health(KNOWN)["unable"] == ["lsb:x isn't there"]
+    assert lines_of(host.health(KNOWN)["unable"]) == ["lsb:x isn't there"]
     service = "cloudera-scm-server"
     assert ("cmha_resource_agent.seen", f"lsb:{service}", {}, service) in there.asked
 
@@ -969,7 +985,9 @@ def test_without_a_cluster_the_service_manager_is_asked(host, there):
 def test_what_pacemakerd_replaces(host, there, version, name, recovers):
     there.says.update({"cmha_daemons.hanging": [name], "crm.version": version, "crm.query": CIB})
     found = host.health(KNOWN)
-    assert (len(found["hangs"]), len(found["recovers"])) == ((0, 1) if recovers else (1, 0))
+    assert (len(lines_of(found["hangs"])), len(lines_of(found["recovers"]))) == (
+        (0, 1) if recovers else (1, 0)
+    )
 
 
 def test_the_agents_pair_has_no_settings_of_the_server(host, there):
@@ -1082,7 +1100,7 @@ def test_an_environment_without_the_formula_is_one_line(host, there):
         "cms1: the master has no salt://cmha/defaults.yaml in the environment prod; set this minion's "
         "saltenv, or add saltenv=… to the command"
     )
-    assert host.health()["wrong"].startswith("cms1: the master has no")
+    assert host.health()["wrong"][0]["text"].startswith("cms1: the master has no")
 
 
 def test_a_host_of_whose_pillar_a_part_does_not_render_gets_no_states(host, there):
@@ -1095,7 +1113,7 @@ def test_a_host_of_whose_pillar_a_part_does_not_render_gets_no_states(host, ther
         CommandExecutionError, match="^cms1: part of this host's pillar fails to render, so Salt"
     ):
         host.fitness()
-    assert host.health()["wrong"] is None
+    assert host.health()["wrong"] == []
 
 
 def test_a_cluster_starts_with_the_watchdog_that_it_has_and_not_with_pillars(host):

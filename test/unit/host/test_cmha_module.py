@@ -5,6 +5,7 @@ import shlex
 
 import pytest
 import yaml
+from facts import sent
 from pillars import IPMI, OF_CMS, SITE, with_
 from salt.exceptions import CommandExecutionError
 
@@ -295,7 +296,8 @@ def test_a_firewall_that_cannot_be_asked_is_one_line(cmha, defaults, formula_yam
 
     minion.__salt__["cmha_packet_filter.active"] = active
     mapping = minion.mapping(defaults, formula_yaml("cmha/platforms.yaml"))
-    assert mapping == {"error": "nft list chains on cms1: no"}
+    error = "nft list chains on cms1: no"
+    assert mapping == {"error": error, "mistakes": [sent("host-error", error)]}
 
 
 def test_a_firewall_that_is_not_cmhas_may_be_any(firewall):
@@ -591,7 +593,7 @@ def test_another_formulas_crm(cmha):
     minion = cmha("cms1", SITE)
     del minion.__salt__["crm.feature_set"]
     found = minion.mapping({}, {})
-    assert list(found) == ["error"]
+    assert list(found) == ["error", "mistakes"]
     assert found["error"].startswith(
         "cms1: the module crm on this host isn't cmha's; to install cmha's module, run salt 'cms1' "
     )

@@ -7,6 +7,8 @@ from xml.etree import ElementTree
 import pytest
 from salt.exceptions import CommandExecutionError
 
+from _cmha.fencing.sbd import unfit
+
 DECLARED = {"properties": {"no-quorum-policy": "ignore"}, "primitives": {"cm": "lsb:cm"}}
 FENCE = {"primitives": {"f": {"agent": "stonith:fence_x", "params": {"passwd": "hunter2"}}}}
 
@@ -708,7 +710,7 @@ def test_what_is_not_installed_has_no_version(crm, cluster, monkeypatch):
 
 @pytest.mark.parametrize("name", ["stonith-watchdog-timeout", "fencing-watchdog-timeout"])
 def test_pacemaker_is_not_told_to_count_on_a_watchdog_that_is_not_there(crm, cluster, name):
-    cluster.watchdog = {name: "SBD doesn't run here"}
+    cluster.watchdog = {name: unfit("SBD doesn't run here")}
     with pytest.raises(crm.CommandExecutionError, match="^cms1: SBD doesn't run here$"):
         crm.apply({**DECLARED, "properties": {name: "10s"}})
     assert cluster.writes() == []

@@ -10,13 +10,35 @@ from _cmha.host.fencing import cmha_fencing, device_check
 from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded
 from _cmha.util import refused_logins
+from _cmha.util.findings import WARNING, Finding, to_plain
 
 NAME, AGENT = "fence-cms1", "stonith:fence_x"
 # The seconds that it takes, and the answer
 WORKS = 1, {"works": True, "why": None, "late": False}
-REFUSES = 1, {"works": False, "why": "Unable to connect/login", "late": False}
-GIVES_UP = 29, {"works": False, "why": "Connection timed out", "late": False}
-LATE = 25, {"works": False, "why": "no answer within 25 s", "late": True}
+REFUSES = (
+    1,
+    {
+        "works": False,
+        "why": Finding("cannot-fence", WARNING, "Unable to connect/login"),
+        "late": False,
+    },
+)
+GIVES_UP = (
+    29,
+    {
+        "works": False,
+        "why": Finding("cannot-fence", WARNING, "Connection timed out"),
+        "late": False,
+    },
+)
+LATE = (
+    25,
+    {
+        "works": False,
+        "why": Finding("cannot-fence", WARNING, "no answer within 25 s"),
+        "late": True,
+    },
+)
 CIB = f"""
 <cib><configuration/><status><node_state uname="cms2"><lrm_resource id="{NAME}">
   <lrm_rsc_op operation="start" rc-code="0" last-rc-change="STARTED"/>
@@ -43,7 +65,7 @@ def host(monkeypatch, tmp_path, clock):
         cib = CIB.replace("STARTED", str(int(its.started)))
         with refused_logins.backing_off(is_status):
             device = {"agent": AGENT, "params": its.in_cib}
-            return device_check.find_fault(NAME, device, "cms1", cib, 25, is_online=True)
+            return to_plain(device_check.find_fault(NAME, device, "cms1", cib, 25, is_online=True))
 
     for owner, name, played in (
         (cmha_fencing, "ask", ask),
@@ -86,7 +108,14 @@ def test_a_slow_device_works_while_pacemaker_may_not_start_it(host, where, flag)
 
 
 def test_a_device_that_cmha_cannot_ask_counts_as_working(host):
-    host.answer = 0, {"works": None, "why": "its secrets are Pacemaker's", "late": False}
+    host.answer = (
+        0,
+        {
+            "works": None,
+            "why": Finding("cannot-fence", WARNING, "its secrets are Pacemaker's"),
+            "late": False,
+        },
+    )
     assert host.fault() is None
 
 
@@ -150,3 +179,11 @@ def test_a_device_that_does_not_answer_is_asked_each_time(host):
     host.answer = GIVES_UP
     assert [host.fault() for _ in range(5)] == ["Connection timed out"] * 5
     assert host.logins == 5
+
+
+def test_a_missing_agent_is_no_refused_login(host):
+    missing = Finding("fence-agent-missing", WARNING, "fence_x isn't installed", "install it")
+    host.answer = 0, {"works": False, "why": missing, "late": False}
+    assert [host.fault() for _ in range(3)] == [missing.line] * 3
+    host.answer = WORKS
+    assert host.fault() is None

@@ -6,6 +6,8 @@ import subprocess
 import pytest
 from pillars import IPMI, OF_CMS, PASSWORD, SITE, with_
 
+from _cmha.util.findings import lines, to_plain
+
 
 @pytest.fixture
 def files(pure):
@@ -75,7 +77,7 @@ def module(load_file, pure, tmp_path, monkeypatch):
 
 def ask(host, agent="stonith:fence_x", device="fence-cms2", **more):
     params = {"password_script": str(host.place / "fence-cms2"), "pcmk_host_list": "cms2"}
-    return host.ask(agent, params, "cms2", device, **more)
+    return to_plain(host.ask(agent, params, "cms2", device, **more))
 
 
 @pytest.mark.parametrize(
@@ -113,7 +115,7 @@ def test_a_password_that_pillar_leaves_in_the_cib_is_used(module, pure, agent, s
     answer = host.ask("stonith:fence_x", {"ip": "new", **said}, "cms2", "bmc", with_cib=True)
     ((_, asked, _),) = host.asked
     assert (asked["ip"], asked.get("password")) == ("new", password)
-    assert "hunter3" not in answer["why"]
+    assert "hunter3" not in answer["why"].line
 
 
 def test_a_value_with_a_mask_within_it_is_taken_from_the_cib(module, pure):
@@ -171,7 +173,7 @@ def test_a_device_whose_secret_is_pacemakers_is_not_asked(module):
     host = module(1)
     answer = host.ask("stonith:fence_x", {"password": "lrm://"}, "cms2")
     assert (answer["works"], host.asked) == (None, [])
-    assert "crm resource secret" in answer["why"]
+    assert "crm resource secret" in answer["why"].line
 
 
 def test_a_device_that_pacemaker_would_send_two_plugs_does_not_work(module):
@@ -179,7 +181,7 @@ def test_a_device_that_pacemaker_would_send_two_plugs_does_not_work(module):
     host.__salt__["crm_agents.parameters"] = lambda agent: {"plug": {}, "port": {}}
     answer = host.ask("stonith:fence_x", {"plug": "vm1"}, "cms2")
     assert (answer["works"], host.asked) == (False, [])
-    assert answer["why"] == (
+    assert answer["why"].line == (
         "the device has plug=vm1, and Pacemaker would also send the node's name as port, so the agent may "
         "switch the wrong machine; add pcmk_host_argument: plug to the device's params"
     )
@@ -194,7 +196,7 @@ def test_pacemaker_sends_plug_from_3_0_1_on(module, version, takes, other):
     host.__salt__["crm.version"] = lambda: version
     host.__salt__["crm_agents.parameters"] = lambda agent: {"plug": {}, "port": {}}
     assert host.ask("stonith:fence_x", {takes: "3"}, "cms2")["works"]
-    assert f"name as {takes}" in host.ask("stonith:fence_x", {other: "3"}, "cms2")["why"]
+    assert f"name as {takes}" in host.ask("stonith:fence_x", {other: "3"}, "cms2")["why"].line
     host.ask("stonith:fence_x", {}, "cms2")
     assert host.asked[-1][1] == {takes: "cms2", "action": "status"}
 
@@ -229,7 +231,7 @@ def test_an_agent_that_is_not_here(module, agent, then):
     assert ask(module(0), f"stonith:{agent}")["why"] == line
     # an agent that cmha knows is installed by the orchestration
     told = [] if agent == "fence_virsh" else [f"fence-cms2: {line}"]
-    assert module(0).strangers({"fence-cms2": {"agent": f"stonith:{agent}"}}) == told
+    assert lines(module(0).strangers({"fence-cms2": {"agent": f"stonith:{agent}"}})) == told
 
 
 def test_only_what_is_called_by_its_name_is_looked_for(module):
@@ -252,7 +254,7 @@ def test_an_agent_of_cluster_glue_where_the_platform_has_none(
         "fence-cms2: external/ipmi is an agent of cluster-glue, which this distribution's Pacemaker "
         "doesn't support; use an agent of fence-agents, such as fence_ipmilan"
     )
-    assert module(0).strangers(devices, has_plugins) == ([line] if is_told else [])
+    assert lines(module(0).strangers(devices, has_plugins)) == ([line] if is_told else [])
 
 
 @pytest.mark.parametrize("agent", ["fence_sbd", "fence_x"])

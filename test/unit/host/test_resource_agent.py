@@ -8,6 +8,8 @@ from types import SimpleNamespace
 import pytest
 from salt.exceptions import CommandExecutionError
 
+from _cmha.util.findings import to_plain
+
 
 def run_all(command, env=None, **_):
     try:
@@ -117,7 +119,7 @@ def test_the_state_says_what_the_agent_answered(load_file, module, agent):
 
 
 def fault(module, agent, params=None, service=None):
-    return module.seen(agent, params, service)["fault"]
+    return to_plain(module.seen(agent, params, service)["fault"])
 
 
 @pytest.fixture
@@ -273,7 +275,7 @@ def test_systemd_that_does_not_answer(module, script, systemd, agent_of):
     """Whatever it is asked to start waits too."""
     script("exit 3", name="late")
     found = module.seen(agent_of)
-    assert found["fault"] == "can't get the state of late from systemd: nothing"
+    assert found["fault"].line == "can't get the state of late from systemd: nothing"
     assert found["running"] is (False if agent_of == "lsb:late" else None)
 
 

@@ -135,9 +135,11 @@ def test_a_disk_that_sbd_cannot_prepare_is_one_line(sbd_disk, disk):
 
 def test_what_is_no_disk(sbd_disk, tmp_path):
     (tmp_path / "file").write_text("x")
-    assert sbd_disk.unfit(f"{tmp_path}/file", wanted()) == f"{tmp_path}/file isn't a block device"
     assert (
-        sbd_disk.unfit(f"{tmp_path}/none", wanted())
+        sbd_disk.unfit(f"{tmp_path}/file", wanted()).line == f"{tmp_path}/file isn't a block device"
+    )
+    assert (
+        sbd_disk.unfit(f"{tmp_path}/none", wanted()).line
         == f"{tmp_path}/none: No such file or directory"
     )
 
@@ -145,4 +147,4 @@ def test_what_is_no_disk(sbd_disk, tmp_path):
 def test_a_disk_that_is_lost_does_not_answer(sbd_disk, disk):
     late = {"retcode": 124, "stdout": "", "stderr": "od took longer than 60 s"}
     sbd_disk.__salt__["cmha_bounded.run"] = lambda command: late
-    assert sbd_disk.unfit(disk, wanted()) == f"{disk} can't be read: od took longer than 60 s"
+    assert sbd_disk.unfit(disk, wanted()).line == f"{disk} can't be read: od took longer than 60 s"

@@ -7,6 +7,7 @@ from salt.exceptions import CommandExecutionError
 from wording import has_facts
 
 from _cmha.cib import configuration as cib
+from _cmha.fencing.sbd import unfit
 from _cmha.host.sbd import sbd_disk
 
 STONITH, FENCING = "stonith-watchdog-timeout", "fencing-watchdog-timeout"
@@ -105,7 +106,7 @@ def test_sbd_starts_with_corosync(sbd, tmp_path, enabled):
     sbd.enabled = enabled
     lines = sbd.problems({STONITH: "10s"}, starts=True)
     assert len(lines) == int(not enabled)
-    assert all("SBD doesn't start with Corosync" in line for line in lines)
+    assert all("SBD doesn't start with Corosync" in fault.line for fault in lines)
 
 
 @pytest.mark.parametrize(
@@ -292,7 +293,7 @@ def test_a_host_that_a_disk_cannot_end(  # noqa: PLR0917
     if not runs:
         (tmp_path / "sbd.pid").unlink()
     lines = devices.missing(cib.difference(cib.empty(), {"primitives": primitives})["xml"])
-    assert ["SBD doesn't run" in line for line in lines] == [True] * told
+    assert ["SBD doesn't run" in fault.line for fault in lines] == [True] * told
 
 
 WANTED = {
@@ -313,11 +314,11 @@ def test_a_host_where_sbd_can_run(sbd):
 
 
 def test_a_host_where_sbd_could_not_run(sbd):
-    sbd.unfit_disks["/dev/b", 15] = "/dev/b holds something"
-    sbd.unfit_watchdogs["/dev/null"] = "systemd holds it"
+    sbd.unfit_disks["/dev/b", 15] = unfit("/dev/b holds something")
+    sbd.unfit_watchdogs["/dev/null"] = unfit("systemd holds it")
     disk, watchdog = sbd.unfit({**WANTED, "timeout": 15})
     assert has_facts(disk, "/dev/b holds something … other disks … fencing:sbd:SBD_DEVICE")
-    assert watchdog == "systemd holds it"
+    assert watchdog.line == "systemd holds it"
 
 
 def test_a_host_without_systemd_cannot_have_sbd(sbd):
@@ -393,7 +394,9 @@ def test_the_cluster_waits_longer_before_its_watchdogs_do(  # noqa: PLR0917
 def test_devices_whose_disk_nobody_will_watch(devices, disks, declared, left):
     xml = CIB.format("0", ON_DISK.format("/dev/a"))
     lines = devices.left_behind(xml, {"disks": disks}, {"primitives": declared})
-    assert [line.partition(" that SBD")[0] for line in lines] == ["f fences through a disk"] * left
+    assert [fault.text.partition(" that SBD")[0] for fault in lines] == [
+        "f fences through a disk"
+    ] * left
 
 
 @pytest.mark.parametrize(("watches", "told"), [("/dev/a", 0), ("/dev/b", 1)])
@@ -453,8 +456,8 @@ def test_sbd_listens_at_the_slot_that_it_took_at_its_start(sbd, devices, tmp_pat
 def test_a_watchdog_is_counted_on_beside_other_devices_too(sbd, devices, tmp_path):
     (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
     bmc = '<resources><primitive id="b" class="stonith" type="fence_ipmilan"/>'
-    (line,) = devices.missing(counts_on_watchdogs("70s").replace("<resources>", bmc))
-    assert BY_QUORUM in line
+    (fault,) = devices.missing(counts_on_watchdogs("70s").replace("<resources>", bmc))
+    assert BY_QUORUM in fault.line
 
 
 BMC = {"bmc": {"agent": "stonith:fence_ipmilan"}}
@@ -466,7 +469,7 @@ BY_QUORUM = "stonith-watchdog-timeout: 0"
 
 @pytest.fixture
 def foreseen(sbd, devices, tmp_path):
-    """The begin of each line, where SBD has a disk by hand, and the cluster is stopped."""
+    """The begin of each fault, where SBD has a disk by hand, and the cluster is stopped."""
     (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
     (tmp_path / "sbd.pid").unlink()
     sbd.enabled = True
@@ -497,14 +500,14 @@ def foreseen(sbd, devices, tmp_path):
     ],
 )
 def test_that_is_seen_before_anything_is_done(foreseen, there, declared, told):
-    assert [BY_QUORUM in line for line in foreseen(there, declared)] == [True] * told
+    assert [BY_QUORUM in fault.line for fault in foreseen(there, declared)] == [True] * told
 
 
 @pytest.mark.parametrize("disks", [["/dev/b"], []])
 def test_so_it_is_of_the_disks_that_pillar_has(sbd, foreseen, disks):
     sbd.enabled = False
     lines = foreseen({}, {"properties": WATCHDOG}, {"disks": disks})
-    assert [BY_QUORUM in line for line in lines] == [True] * len(disks)
+    assert [BY_QUORUM in fault.line for fault in lines] == [True] * len(disks)
 
 
 def on_disk_as(name):
@@ -513,9 +516,9 @@ def on_disk_as(name):
 
 def test_no_cluster_is_to_count_on_an_sbd_that_would_not_start(sbd, foreseen):
     sbd.enabled, by_disk = False, {"properties": FENCES, "primitives": BY_DISK}
-    (line,) = foreseen(by_disk, {})
-    assert foreseen({}, by_disk) == [line]
-    assert "systemctl enable sbd" in line
+    (fault,) = foreseen(by_disk, {})
+    assert foreseen({}, by_disk) == [fault]
+    assert "systemctl enable sbd" in fault.line
     assert foreseen(by_disk, {}, on_disk_as(NODE)) == []
 
 
@@ -536,7 +539,7 @@ def test_a_device_is_not_proven_while_sbd_does_not_run(devices, tmp_path):
     (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
     assert devices.useless(**BY_DISK["disk"], time=60000) is None
     (tmp_path / "sbd.pid").unlink()
-    assert devices.useless(**BY_DISK["disk"], time=60000).startswith("SBD doesn't run")
+    assert devices.useless(**BY_DISK["disk"], time=60000).text.startswith("SBD doesn't run")
     assert devices.useless("stonith:fence_ipmilan", {}, 60000) is None
 
 
@@ -579,9 +582,9 @@ OF_THE_PEER = {"disk": {"agent": "stonith:fence_sbd", "params": {"pcmk_host_list
 def test_a_device_that_does_not_fence_this_host_leaves_it_to_the_watchdog(devices, foreseen, how):
     there = {"properties": WATCHDOG, "primitives": BY_DISK, **how}
     xml = cib.difference(counts_on_watchdogs("70s"), there)["xml"]
-    (line,) = devices.missing(xml)
-    assert foreseen(there, {}) == [line]
-    assert BY_QUORUM in line
+    (fault,) = devices.missing(xml)
+    assert foreseen(there, {}) == [fault]
+    assert BY_QUORUM in fault.line
 
 
 def started_with(tmp_path, *disks):
@@ -593,9 +596,9 @@ def started_with(tmp_path, *disks):
 def test_sbd_keeps_a_disk_that_its_settings_have_lost(sbd, devices, tmp_path):
     assert (sbd.goes_by_quorum(), devices.missing(counts_on_watchdogs("70s"))) == (True, [])
     started_with(tmp_path, "/dev/a")
-    (line,) = devices.missing(counts_on_watchdogs("70s"))
+    (fault,) = devices.missing(counts_on_watchdogs("70s"))
     # who restarts hosts one by one has to know what it will be
-    assert (sbd.goes_by_quorum(), BY_QUORUM in line) == (True, True)
+    assert (sbd.goes_by_quorum(), BY_QUORUM in fault.line) == (True, True)
 
 
 @pytest.mark.parametrize(
@@ -667,7 +670,9 @@ def test_an_sbd_that_an_earlier_pillar_has_left(  # noqa: PLR0917
 ):
     (tmp_path / "settings").write_text(f"SBD_DEVICE={disk}")
     sbd.enabled, sbd.disks = enabled, Disks({"/dev/a": {"id": "1"}, "/dev/empty": None})
-    assert [told in line for line in sbd.in_the_way({}, has_device)] == ([True] if told else [])
+    assert [told in fault.line for fault in sbd.in_the_way({}, has_device)] == (
+        [True] if told else []
+    )
 
 
 def test_what_a_fence_agent_finds_of_its_settings(sbd, tmp_path):

@@ -13,6 +13,7 @@ import pillars
 import played_orchestration as played
 import pytest
 import salt.utils.yaml
+from facts import faults
 from golden import SCREENS
 from screens import list_codes_of_warnings
 from wording import has_facts
@@ -275,7 +276,10 @@ def test_only_a_failure_before_any_restart_is_said_to_have_restarted_nothing(
 
 
 def test_no_drill_is_advised_for_a_new_pair_that_is_not_good(at, monkeypatch):
-    health, drift = played.Host._cmha_host_health, {"drift": ["corosync.conf differs from pillar"]}
+    health, drift = (
+        played.Host._cmha_host_health,
+        {"drift": faults("drift", "corosync.conf differs from pillar")},
+    )
     monkeypatch.setattr(played.Host, "_cmha_host_health", lambda *given: health(*given) | drift)
     site = at()
     screen = site.orchestrate()

@@ -8,6 +8,7 @@ import re
 
 import journals as alerts
 import pytest
+from facts import faults
 from pillars import SITE
 from played import facts_of
 from played.world import Flaw, Process
@@ -68,7 +69,7 @@ def unbuild(terminal, *names):
     def health(host, _known):
         pair, there = played.site.find(host)
         said = facts_of.health(pair, there)
-        drift = ["corosync.conf says logging.debug None, pillar says off"]
+        drift = faults("drift", "corosync.conf says logging.debug None, pillar says off")
         return said if pair.has_service else {**said, "drift": drift, "at_boot": [pair.resource]}
 
     played.master.answers["cmha_host.health"] = health

@@ -6,9 +6,7 @@ import pytest
 import salt.utils.yaml
 from pillars import SITE
 
-from _cmha.checks import host_findings
 from _cmha.pillar import site_list
-from _cmha.util.advised import Advised
 from _cmha.util.errors import SiteError
 
 
@@ -48,7 +46,7 @@ def test_advice_shows_no_secret_either():
         ({"timeouts": {"dog": 1}}, "the valid keys are"),
     ],
 )
-def test_a_rule_that_gives_a_line_keeps_its_advice_apart(formula, settings, advice):
+def test_a_rule_that_knows_no_path_keeps_its_advice_apart(formula, settings, advice):
     finding, *_ = find(formula, {**SITE, **settings})
     assert finding.advice.startswith(advice) and ";" not in finding.text
 
@@ -58,26 +56,3 @@ def test_a_minion_without_the_pillar_gets_its_advice(formula):
     first = next(iter(SITE["pairs"]["cms"]["nodes"]))
     (finding,) = site_list.read({first: SITE}, defaults)[-1]
     assert finding.advice.startswith("assign") and ";" not in finding.text
-
-
-def test_the_master_takes_the_advice_that_a_host_sends_whatever_its_first_word():
-    line = Advised("SBD is off; see above", "turn it on")
-    answer = {"findings": host_findings.to_json(host_findings.of_lines("sbd-unfit", [line]))}
-    (of_today,) = host_findings.with_advice(answer, [str(line)])
-    (of_older_host,) = host_findings.with_advice({}, [str(line)])
-    assert (of_today.advice, of_older_host.advice) == ("turn it on", "see above; turn it on")
-
-
-def test_only_a_hosts_bare_lines_are_parsed(formula):
-    sources = [*formula.glob("_utils/_cmha/**/*.py"), *formula.glob("_[rsmbo]*/*.py")]
-    parsing = {path.name for path in sources if "lines_without_code" in path.read_text()}
-    assert parsing == {
-        "host_findings.py",  # a line without its finding
-        *("client.py", "fence.py"),  # what Salt hands over as bare text
-        *(
-            "cmha_host.py",
-            "cmha_seen.py",
-            "sbd_disk.py",
-            "device_check.py",
-        ),  # errors, and a stored line
-    }

@@ -20,15 +20,12 @@ def name_of(node):
 
 
 def codes_given(node):
-    """``Finding("x", …)``, ``from_line("x", …)``, ``partial(Finding, "x")``, ``code="x"``, ``code = "x"``."""
+    """``Finding("x", …)``, ``partial(Finding, "x")``, ``code="x"``, ``code = "x"``."""
     if isinstance(node, ast.Call):
         function, *arguments = (
             node.args if name_of(node.func) == "partial" else [node.func, *node.args]
         )
-        if (
-            name_of(function) in ("Finding", "from_line", "to_finding", "of_lines", "refusal")
-            and arguments
-        ):
+        if name_of(function) in ("Finding", "refusal") and arguments:
             return literals(arguments[0])
     if isinstance(node, ast.keyword) and node.arg == "code":
         return literals(node.value)

@@ -1,8 +1,9 @@
-"""A master and a host understand each other's health while one has the modules of the last release."""
+"""Status reads the health of a host that has today's modules, or those of the last release."""
 
 import json
 import subprocess
 import sys
+from pathlib import Path
 
 import facts
 import pytest
@@ -13,6 +14,7 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.checks import status
 from _cmha.master import answers, client
+from _cmha.util.findings import WARNING, Finding, to_plain
 
 KNOWN = {"resource": "cm", "service": "cm-service", "port": 7180}
 CIB = (
@@ -20,17 +22,11 @@ CIB = (
     '<operations><op id="o" name="monitor" interval="30s"/></operations></primitive></resources>'
     "<constraints/></configuration><status/></cib>"
 )
-# By its own code: whether it takes the answer of h1, and what it says of the pair
-RELEASED_MASTER = """
-import json, sys
-from _cmha.checks import status
-from _cmha.master import answers
-pair, cases = json.load(sys.stdin)
-json.dump([
-    [answers.problem("cmha_host.health", facts["h1"]), status.judge(pair, facts, {})["problems"]]
-    for facts in cases
-], sys.stdout)
-"""
+# What the modules of the last release have answered, and what its own master has made of that
+RECORDED = json.loads(
+    (Path(__file__).parents[2] / f"data/released/health-{releases.LAST}.json").read_text()
+)
+NO_AGENT = Finding("service-cannot-start", WARNING, "no agent")
 # The answers, with only the fields that the release's hosts have
 RELEASED_HOSTS = """
 import json, sys
@@ -56,7 +52,7 @@ FAULTS = [
     ("cms2", {"crm.status": fails}, ["check-failed"]),
     (
         "cms2",
-        {"cmha_resource_agent.seen": {**TOLD, "running": False, "fault": "no agent"}},
+        {"cmha_resource_agent.seen": {**TOLD, "running": False, "fault": NO_AGENT}},
         ["standby-cannot-start"],
     ),
     ("cms1", {"cmha_daemons.hanging": ["pacemakerd"]}, ["daemon-stopped"]),
@@ -123,27 +119,34 @@ def printed_by(release, folder, program, given):
     )
 
 
-@pytest.fixture
-def released_master(tmp_path, cases):
-    return printed_by(releases.LAST, tmp_path, RELEASED_MASTER, [PAIR, cases])
-
-
 def test_a_host_gives_the_code_of_each_fault(cases):
     codes = [[each.code for each in status.judge(PAIR, case, {})["findings"]] for case in cases]
     assert codes == [expected for *_, expected in FAULTS]
 
 
-def test_the_released_master_takes_todays_answers_and_says_the_same(cases, released_master):
-    today = [[None, status.judge(PAIR, case, {})["problems"]] for case in cases]
-    assert released_master == today
+def test_a_host_sends_each_fault_once(cases):
+    assert json.dumps(cases[1]["h1"]).count("pacemaker-based hangs") == 1
 
 
-def test_todays_master_finds_the_same_faults_on_hosts_of_the_last_release(cases, tmp_path):
-    codes = []
-    for case in printed_by(releases.LAST, tmp_path, RELEASED_HOSTS, cases):
-        assert answers.problem("cmha_host.health", case["h1"]) is None
-        codes.append([each.code for each in status.judge(PAIR, case, {})["findings"]])
-    assert codes == [expected for *_, expected in FAULTS]
+def arrive(answer):
+    return client._answer("h1", "cmha_host.health", {"ret": answer, "retcode": 0})
+
+
+@pytest.mark.parametrize("case", RECORDED)
+def test_of_a_host_of_the_last_release_status_says_what_that_release_said(case):
+    answer, said = RECORDED[case]["answer"], RECORDED[case]["report"]
+    report = to_plain(status.judge(PAIR, {"h1": arrive(answer)}, {"h2": "mute"}))
+    report["codes"] = [each["code"] for each in report["findings"]]
+    assert {key: report[key] for key in said} == said
+
+
+@pytest.mark.parametrize(
+    "spoiled",
+    [{"findings": []}, {"findings": 7}, {"hangs": None}, {"survival": []}, {"unable": "x" * 9}],
+)
+def test_a_released_answer_whose_lines_lack_their_findings_is_refused(spoiled):
+    error = arrive({**RECORDED["many"]["answer"], **spoiled})
+    assert [each.code for each in error.findings] == ["modules-outdated"]
 
 
 def test_a_host_of_an_older_release_is_told_to_sync(cases, tmp_path):
@@ -162,7 +165,7 @@ def test_the_code_decides_and_not_the_wording():
         "advice": None,
         "subject": "pacemakerd",
     }
-    answer = facts.health(None, survival=survival, hangs=["in other words"], findings=[sent])
+    answer = facts.health(None, survival=survival, hangs=[sent])
     peer = facts.health({"dc": "cms1"}, survival=survival)
     assert status.judge(PAIR, {"h1": peer, "h2": answer}, {})["survival"] == survival
 
@@ -170,4 +173,4 @@ def test_the_code_decides_and_not_the_wording():
 @pytest.mark.parametrize("code", ["Bad Code", 'a"}', "", 7, "x" * 65])
 def test_a_host_can_not_send_any_text_as_a_code(code):
     sent = {"code": code, "text": "", "advice": None, "subject": None}
-    assert answers.problem("cmha_host.health", facts.answer("cmha_host.health", findings=[sent]))
+    assert answers.problem("cmha_host.health", facts.answer("cmha_host.health", hangs=[sent]))

@@ -3,6 +3,7 @@
 import json
 
 import pytest
+from facts import sent
 from masters import PAIR
 from pair_at_master import FAILURE
 from pillars import SITE, with_
@@ -103,7 +104,8 @@ def test_a_good_pair_has_none(runner):
 
 
 def test_status(runner, pair):
-    pair.unable, pair.failures = {"h2": ["no agent; install it"]}, [FAILURE]
+    no_agent = sent("service-cannot-start", "no agent", advice="install it")
+    pair.unable, pair.failures = {"h2": [no_agent]}, [FAILURE]
     report = runner.status(pair="cms")
     cms = report["sites"]["east"]["cms"]
     assert findings(cms, "code", "severity", "site", "pair", "host") == [
@@ -114,7 +116,7 @@ def test_status(runner, pair):
         f"{text}; {advice}" for text, advice in findings(cms, "text", "advice")
     ]
     assert (report["findings"], report["errors"]) == (cms["findings"], [])
-    assert cms["unable"] == pair.unable
+    assert cms["unable"] == {"h2": ["no agent; install it"]}
 
 
 def test_a_refusal_has_each_cause_with_the_code_of_status(runner, pair):

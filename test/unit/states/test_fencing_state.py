@@ -3,6 +3,8 @@
 import pytest
 from salt.exceptions import CommandExecutionError
 
+from _cmha.util.findings import WARNING, Finding
+
 DEVICES = {
     name: {
         "agent": "stonith:x",
@@ -14,8 +16,11 @@ DEVICES = {
     for name in ("fence-cms1", "fence-cms2")
 }
 NODES = ["cms1", "cms2"]
-ANSWERS = {"works": {"works": True}, "fails": {"works": False, "why": "wrong password"}}
-NOT_ASKED = {"works": None, "why": "stonith:x isn't asked"}
+ANSWERS = {
+    "works": {"works": True},
+    "fails": {"works": False, "why": Finding("cannot-fence", WARNING, "wrong password")},
+}
+NOT_ASKED = {"works": None, "why": Finding("cannot-fence", WARNING, "stonith:x isn't asked")}
 
 
 @pytest.fixture

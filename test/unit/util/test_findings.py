@@ -4,9 +4,8 @@ import dataclasses
 
 import pytest
 
-from _cmha.checks.lines_without_code import from_line
 from _cmha.util.errors import in_pillar
-from _cmha.util.findings import ERROR, WARNING, Finding, summarize, to_plain
+from _cmha.util.findings import ERROR, Finding, summarize, to_plain
 
 SKEW = Finding("clock-skew", ERROR, "its clock is off", "see NTP")
 
@@ -20,6 +19,8 @@ SKEW = Finding("clock-skew", ERROR, "its clock is off", "see NTP")
         (SKEW.on("cms1"), "cms1: its clock is off; see NTP"),
         (SKEW.at("east"), "site east: its clock is off; see NTP"),
         (SKEW.on("cms1").at("0", "cms"), "site 0, pair cms: cms1: its clock is off; see NTP"),
+        (SKEW.preceded_by("today "), "today its clock is off; see NTP"),
+        (SKEW.advising("wait"), "its clock is off; see NTP; wait"),
         (SKEW.followed_by(" (soon)"), "its clock is off; see NTP (soon)"),
     ],
 )
@@ -36,25 +37,6 @@ def test_a_finding_is_frozen_and_no_text():
 def test_the_same_fault_of_two_pairs_differs_by_its_place_alone():
     east, west = SKEW.at("east", "cms"), SKEW.at("west", "mgmt")
     assert (east.code, east.text, east.advice) == (west.code, west.text, west.advice)
-
-
-@pytest.mark.parametrize("line", ["", "a", "a; b", "a; b; c", "a; ", "; b", "a;b"])
-def test_a_finished_line_stays_as_it_is(line):
-    assert from_line("check-failed", WARNING, line).line == line
-
-
-@pytest.mark.parametrize(
-    ("line", "advice"),
-    [
-        ("error A; error B", None),
-        ("error A; crm_mon failed", None),
-        ("error A; error B; see its log; then wait", "see its log; then wait"),
-        ("cm is masked; systemctl unmask cm", "systemctl unmask cm"),
-    ],
-)
-def test_a_second_fault_is_no_advice(line, advice):
-    finding = from_line("check-failed", WARNING, line)
-    assert (finding.advice, finding.line) == (advice, line)
 
 
 def test_a_summary_has_the_first_code_and_tells_all_causes():

@@ -10,12 +10,11 @@ from __future__ import annotations
 from typing import Any
 from xml.etree import ElementTree
 
-from salt.exceptions import CommandExecutionError
-
 from _cmha.host.corosync import cmha_corosync
 from _cmha.host.pacemaker import crm
 from _cmha.host.sbd import cmha_sbd
 from _cmha.host.system import cmha_bounded
+from _cmha.util.host_fault import HostFaultError
 
 # A private attribute of the node that stays, since a node's own attributes go with it
 _PEERS_EPOCH = "cmha-peer-stopped-1"
@@ -38,10 +37,11 @@ def _agree_with_peer(status: dict[str, Any], force: bool) -> None:
         if state["online"] and not state["unclean"]:
             _ask("--private", "--node", peer, "--update", epoch)
         elif _runs_service(status, node) and not force and not _has_peer_stopped_with(node, epoch):
-            raise CommandExecutionError(
+            raise HostFaultError(
                 f"{node}: nothing was stopped: {peer} is out of the cluster and may have missed the pause, "
-                "so it could start the service a second time; run salt-run cmha.recover to bring it back, "
-                "or stop the service first: salt-run cmha.pause stop=True"
+                "so it could start the service a second time",
+                "run salt-run cmha.recover to bring it back, "
+                "or stop the service first: salt-run cmha.pause stop=True",
             )
 
 

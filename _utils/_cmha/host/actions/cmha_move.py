@@ -12,7 +12,7 @@ from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_resource
 from _cmha.host.pacemaker.crm_resource import StartFailed
 from _cmha.pacemaker import crm_mon
-from _cmha.util import polling
+from _cmha.util import host_fault, polling
 
 # How often the client asks, in seconds
 _PAUSE = 0.1
@@ -64,9 +64,9 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
             cmha_failed_start.note(error.reason.removeprefix(f"{__grains__['id']}: "), error.time)
         owner = service and scm_active.owner(service, began)
         if owner and owner not in str(error):
-            raise CommandExecutionError(
-                f"{error}; the server's log says: the database is owned by {owner}"
-            ) from None
+            logged = f"; the server's log says: the database is owned by {owner}"
+            told = host_fault.list_findings(error)[-1].followed_by(logged)
+            raise host_fault.HostFaultError(told.text, told.advice) from None
         raise
     if port or roles:  # else only Pacemaker's start was seen
         cmha_failed_start.end()

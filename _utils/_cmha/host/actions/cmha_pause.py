@@ -21,6 +21,7 @@ from _cmha.host.system import cmha_bounded, start_guard
 from _cmha.pacemaker import cli
 from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
 from _cmha.util import polling
+from _cmha.util.host_fault import HostFaultError
 
 _SETTLE_SECONDS = 120
 # What a probe usually takes at most
@@ -175,7 +176,7 @@ def _has_pending() -> bool:
 
 def _require_mode(wanted: bool) -> None:
     if crm.status()["maintenance"] is not wanted:
-        raise CommandExecutionError(
-            f"{__grains__['id']}: maintenance mode is still {'off' if wanted else 'on'}; check whether "
-            "another set of cluster properties sets maintenance-mode: crm configure show"
+        raise HostFaultError(
+            f"{__grains__['id']}: maintenance mode is still {'off' if wanted else 'on'}",
+            "check whether another set of cluster properties sets maintenance-mode: crm configure show",
         )

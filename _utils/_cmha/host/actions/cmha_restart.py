@@ -21,6 +21,7 @@ from _cmha.host.pacemaker import crm, crm_scheduler
 from _cmha.host.system import cmha_bounded, start_guard
 from _cmha.pacemaker import cli
 from _cmha.util import versions
+from _cmha.util.host_fault import HostFaultError
 
 _PAUSE_SECONDS = 0.5
 # Looks in a row at a cluster that rests, after which it won't act any more
@@ -61,8 +62,9 @@ def restart(resource: str, timeout: int = 600) -> bool:
         rests = rests + 1 if crm.settled() else 0
         if rests > _PATIENCE or time.monotonic() > end:
             _record(resource, node, before)
-            raise CommandExecutionError(
-                f"{__grains__['id']}: Pacemaker hasn't restarted {resource}; see salt-run cmha.status"
+            raise HostFaultError(
+                f"{__grains__['id']}: Pacemaker hasn't restarted {resource}",
+                "see salt-run cmha.status",
             )
         time.sleep(_PAUSE_SECONDS)
     return True
@@ -84,10 +86,10 @@ def _find_own_agent(resource: str) -> tuple[str, dict[str, object]]:
     """Its path, and the resource's parameters."""
     primitive = configuration.primitive(crm.query(), resource)
     if not primitive["agent"].startswith(_OWN_PROVIDER):
-        raise CommandExecutionError(
+        raise HostFaultError(
             f"{__grains__['id']}: with Pacemaker {crm.version()}, cmha can restart {resource} only if the "
-            f"resource uses cmha's resource agent, not {primitive['agent']}; use salt-run cmha.pause with "
-            "stop=True, and then cmha.resume"
+            f"resource uses cmha's resource agent, not {primitive['agent']}",
+            "use salt-run cmha.pause with stop=True, and then cmha.resume",
         )
     name = primitive["agent"].removeprefix(_OWN_PROVIDER)
     return f"{_OWN_AGENTS}/{name}", primitive.get("params", {})
@@ -101,8 +103,9 @@ def _restart_in_place(resource: str, timeout: int) -> None:
     answer = cmha_bounded.run(command, seconds=_STOP_SECONDS + timeout, env=environment)
     if answer["retcode"] == _UNIMPLEMENTED:
         host = __grains__["id"]
-        raise CommandExecutionError(
-            f"{host}: its resource agent is too old to restart {resource}; run salt {host} state.apply cmha"
+        raise HostFaultError(
+            f"{host}: its resource agent is too old to restart {resource}",
+            f"run salt {host} state.apply cmha",
         )
     if answer["retcode"] != 0:
         raise CommandExecutionError(

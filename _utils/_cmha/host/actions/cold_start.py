@@ -19,6 +19,7 @@ from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.pacemaker import crm_mon, fence_agents
 from _cmha.pillar import platform
 from _cmha.util import polling, tcp
+from _cmha.util.host_fault import HostFaultError
 
 # How long a peer whose Corosync runs needs to be heard
 _HEARING_SECONDS = 5
@@ -49,8 +50,9 @@ def alone(peer: str, is_down: bool, init: str, seconds: int) -> None:
     if _has_peer():
         if is_cold:
             cmha_corosync.leave()
-        raise CommandExecutionError(
-            f"Corosync is still connected to {peer}, so that host is up; check salt-minion on {peer}"
+        raise HostFaultError(
+            f"Corosync is still connected to {peer}, so that host is up",
+            f"check salt-minion on {peer}",
         )
     if is_cold:
         cmha_journal.note_down(peer, time.time())
@@ -103,8 +105,8 @@ def _start(daemon: str, init: str) -> None:
 
 def _need(condition: Any, seconds: int, otherwise: str) -> None:
     if not polling.until(condition, seconds):
-        raise CommandExecutionError(
-            f"after {seconds} s {otherwise}; check the network and the firewalls"
+        raise HostFaultError(
+            f"after {seconds} s {otherwise}", "check the network and the firewalls"
         )
 
 

@@ -19,7 +19,7 @@ from _cmha.host.answers import crm_forecast
 from _cmha.host.cloudera import cmha_needs, cmha_served
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded
-from _cmha.util import private_file, salt_internals, tcp
+from _cmha.util import findings, private_file, salt_internals, tcp
 
 _HANG_UP_SECONDS = 1
 
@@ -66,7 +66,7 @@ def take(settings: dict[str, Any], java: str | None, asks_devices: bool) -> Surv
         return {
             "needs": needs,
             "roles": {"running": [], "last_seen": last_seen, "time": 0},
-            "fault": agent["fault"] or _why_no_roles(needs),
+            "fault": agent["fault"].line if agent["fault"] else _why_no_roles(needs),
             "unfenced": _why_not_fenced(settings["nodes"][1]) if asks_devices else [],
         }
 
@@ -75,8 +75,7 @@ def _why_not_fenced(peer: str) -> list[str]:
     """Without the quorum device's vote, the end of the peer would be the end of this host too."""
     if crm_forecast.ended_alone():
         return [f"this host would have no quorum without {peer}"]
-    lines: list[str] = crm_forecast.unfenced(peer)
-    return lines
+    return findings.lines(crm_forecast.unfenced(peer))
 
 
 def _why_no_roles(needs: Any) -> str | None:

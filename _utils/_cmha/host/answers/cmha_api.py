@@ -8,6 +8,7 @@ from _cmha.cloudera import api_inventory
 from _cmha.host.dunders import __salt__
 from _cmha.pillar import api_login, spelling
 from _cmha.util import salt_internals
+from _cmha.util.host_fault import HostFaultError
 
 
 def inventory(
@@ -21,7 +22,5 @@ def inventory(
     except ValueError as error:
         raise CommandExecutionError(str(error)) from None
     if not login:
-        raise CommandExecutionError(
-            "this host's pillar has no cmha:api; see salt-run cmha.preflight"
-        )
+        raise HostFaultError("this host's pillar has no cmha:api", "see salt-run cmha.preflight")
     return api_inventory.ask(login, seconds, with_commands)

@@ -9,12 +9,12 @@ import contextlib
 import os
 import socket
 import time
+from dataclasses import replace
 
 import salt.utils.network
 from salt.exceptions import CommandExecutionError, SaltException
 
 from _cmha.checks import host_findings, takeover
-from _cmha.checks.lines_without_code import from_line
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import guard_tag, heal_constraint, pause_mark
 from _cmha.cloudera import api as scm_api
@@ -68,8 +68,9 @@ from _cmha.pillar import platform as cmha_platform
 from _cmha.pillar import site as cmha_site
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import commands as cmha_advice
-from _cmha.util import findings, refused_logins, salt_internals
+from _cmha.util import findings, host_fault, refused_logins, salt_internals
 from _cmha.util.findings import WARNING, Finding
+from _cmha.util.host_fault import HostFaultError
 
 # Seconds in which a tool that a look needs has to answer; and all of them
 _FOR_EACH, _FOR_ALL = 4, 10
@@ -78,14 +79,6 @@ _API_SECONDS = 4
 _NO_ANSWER = ("cib", "waits")
 # The items of preflight:skip that connect, log in or run agents: without pillar, nobody knows that they may
 _ONLY_WITH_PILLAR = ("database", "database login", "server", "dependencies")
-
-
-class _WrongPillar(CommandExecutionError):
-    """``mistakes``: the finding of each of its lines, as a host sends them."""
-
-    def __init__(self, lines, mistakes):
-        super().__init__(lines)
-        self.mistakes = mistakes
 
 
 # --- facts ---------------------------------------------------------------------------------------
@@ -113,8 +106,7 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
     package = None
     if not versions["pacemaker"]:
         package = pacemaker_package.seek(__salt__, cmha["crmsh"], other_states)
-    unfit_sbd = host_findings.of_lines("sbd-unfit", _sbd_unfit(cmha, running, cib))
-    no_agent = host_findings.of_lines("fence-agent-missing", _missing_fence_agents(cmha))
+    unfit_sbd = _sbd_unfit(cmha, running, cib)
     return {
         "pillar": cmha_site.digest(pillar),
         "time": now,
@@ -162,12 +154,11 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "protection": scm_settings.protection(cmha["service"]) if is_server else None,
         "database": _database() if is_server else None,
         "needs": _needs_for_preflight(cmha, cib, running),
-        "watchdog": findings.lines(unfit_sbd),
+        "watchdog": host_findings.to_json(unfit_sbd),
         "certified": not cmha["wants_certificate"] or cmha_qdevice.certified(cmha["cluster_name"]),
         "fenced": _can_fence(cib) and not _loses_all_fencing(cmha, cib),
         "fence_devices": cib_fencing.devices(cib),
-        "no_agent": findings.lines(no_agent),
-        "findings": host_findings.to_json(unfit_sbd + no_agent),
+        "no_agent": host_findings.to_json(_missing_fence_agents(cmha)),
         "misunderstood": crm_agents.misunderstood(cmha["pacemaker"], cib),
         "in_our_maintenance": maintenance["on"] and maintenance["ours"],
         "paused": pause_mark.in_force(cib),
@@ -243,9 +234,6 @@ def health(known=None, saltenv=None, pillarenv=None):
             life = _life(_role(given, wanted), here, roles)
             has_page_failed = bool(here["service"]["running"]) and here["answers"] is False
             compared = _compared(seen, wanted)
-            drift = compared["drift"]
-            mistakes = wrong.mistakes if isinstance(wrong, _WrongPillar) else []
-            own_findings = host_findings.to_json(drift) + mistakes
             facts = {
                 **{key: each for key, each in seen.items() if key not in _NO_ANSWER},
                 **here,
@@ -253,7 +241,7 @@ def health(known=None, saltenv=None, pillarenv=None):
                 **life,
                 "roles": roles,
                 "api": _api(pillar, wanted) if here["service"]["running"] else None,
-                "wrong": str(wrong) if wrong else None,
+                "wrong": host_findings.to_json(_list_mistakes(wrong) if wrong else []),
                 "saved": None
                 if seen["cluster"] or seen["waits"]
                 else _saved(given.get("resource")),
@@ -265,8 +253,7 @@ def health(known=None, saltenv=None, pillarenv=None):
                 ),
                 "pillar": pillar and cmha_site.digest(pillar),
                 **compared,
-                "drift": [finding.line for finding in drift],
-                "findings": seen["findings"] + here["findings"] + own_findings,
+                "drift": host_findings.to_json(compared["drift"]),
             }
             failures = (seen["cluster"] or {}).get("failures", ())
             cmha_failed_start.note_failures(given.get("resource"), failures)
@@ -279,6 +266,10 @@ def health(known=None, saltenv=None, pillarenv=None):
                 "failed_start": cmha_failed_start.seen(),
                 "ring": _ring(seen, wanted),
             }
+
+
+def _list_mistakes(error):
+    return [replace(each, code="pillar-invalid") for each in host_fault.list_findings(error)]
 
 
 def _life(role, facts, roles):
@@ -399,7 +390,7 @@ def _compared(seen, cmha):
     with host_findings.catch(drift, __grains__["id"]):
         at_boot = _at_boot(cmha)
     with host_findings.catch(drift, __grains__["id"]):
-        drift += host_findings.from_json(cmha_conf.drift(cmha, True))
+        drift += cmha_conf.drift(cmha)
         if cmha["fence_devices"]:
             drift += [
                 Finding(
@@ -416,11 +407,11 @@ def _compared(seen, cmha):
     if seen["cluster"] and seen["cluster"]["fencing"]:
         with host_findings.catch(drift, __grains__["id"]):
             drift += _unconfigured_devices(seen["cib"])
-            drift += host_findings.of_lines("sbd-unfit", sbd_devices.missing(seen["cib"]))
+            drift += sbd_devices.missing(seen["cib"])
             properties = _properties(seen["cib"])
-            drift += host_findings.of_lines("sbd-unfit", cmha_sbd.problems(properties, starts=True))
+            drift += cmha_sbd.problems(properties, starts=True)
             quick = device and cmha_sbd.too_quick(properties, quorum_device.sync_timeout(device))
-            drift += host_findings.of_lines("watchdog-timeout-too-short", [quick] if quick else [])
+            drift += [replace(quick, code="watchdog-timeout-too-short")] if quick else []
     if seen["corosync"]:
         with host_findings.catch(drift, __grains__["id"]):
             drift += [
@@ -533,7 +524,7 @@ def _compiled(**environment):
     try:
         return __salt__["pillar.items"](**salt_internals.UNMASK, **environment)
     except SaltException as error:
-        raise CommandExecutionError(cmha_advice.no_pillar(error)) from None
+        raise cmha_advice.no_pillar(error) from None
 
 
 def _of_this_host(pillar):
@@ -548,7 +539,7 @@ def _mapping(pillar, saltenv, digest_=None, gets_key=False):
         lambda: formula_map.mapping(*tables, pillar=pillar, gets_key=gets_key),
     )
     if "error" in cmha:
-        raise _WrongPillar(cmha["error"], cmha.get("mistakes", []))
+        raise HostFaultError.of(host_findings.from_json(cmha["mistakes"]))
     return {**cmha, "saltenv": saltenv}
 
 
@@ -673,13 +664,13 @@ def _sbd_unfit(cmha, running, cib):
     if left or cmha["sbd_is_over"]:
         return left
     # a cluster that starts does so with what it has, whatever pillar says
-    lines = [] if running else cmha_sbd.problems(_properties(cib), starts=True)
-    lines = lines or cmha_sbd.problems(declared["properties"], starts=not running)
+    faults = [] if running else cmha_sbd.problems(_properties(cib), starts=True)
+    faults = faults or cmha_sbd.problems(declared["properties"], starts=not running)
     device = quorum_device.declared(cmha)
     quick = device and cmha_sbd.too_quick(
         declared["properties"], quorum_device.sync_timeout(device)
     )
-    return lines or (
+    return faults or (
         [quick] if quick else cmha_sbd.in_the_way(declared["properties"], bool(device))
     )
 
@@ -688,17 +679,9 @@ def _no_restart(cmha):
     """Why Pacemaker wouldn't come back from one: it starts with the properties that it has now."""
     if cmha["fencing"]["sbd"]:
         return None
-    lines = cmha_sbd.problems(_properties(crm.query()), starts=True)
-    return (
-        "; ".join(
-            [
-                *lines,
-                "apply that fix with the orchestration first, before any change that needs a restart",
-            ]
-        )
-        if lines
-        else None
-    )
+    faults = cmha_sbd.problems(_properties(crm.query()), starts=True)
+    advice = "apply that fix with the orchestration first, before any change that needs a restart"
+    return findings.join([*faults, advice]) if faults else None
 
 
 def _properties(cib):
@@ -793,15 +776,15 @@ def _unconfigured_devices(xml):
 
 
 def _cib_drift(cmha):
-    try:
-        return [
+    drift = []
+    with host_findings.catch(drift, __grains__["id"]):
+        drift += [
             Finding(
                 "pillar-drift", WARNING, f"Pacemaker's configuration differs from pillar at {path}"
             )
             for path in _plan(cmha)["changes"]
         ]
-    except CommandExecutionError as error:
-        return [from_line("check-failed", WARNING, str(error))]
+    return drift
 
 
 def _plan(cmha, serves=None):

@@ -4,7 +4,7 @@ What the orchestration has to see of a host before it begins: all of it at once,
 
 import time
 
-from salt.exceptions import CommandExecutionError, SaltClientError, SaltReqTimeoutError
+from salt.exceptions import SaltClientError, SaltReqTimeoutError
 
 from _cmha.host.answers import cmha_host
 from _cmha.host.corosync import cmha_corosync
@@ -43,4 +43,4 @@ def _tested(sls, environment):
     try:
         return __salt__["state.apply"](sls, test=True, **environment)
     except (SaltClientError, SaltReqTimeoutError) as error:
-        raise CommandExecutionError(cmha_advice.no_pillar(error)) from None
+        raise cmha_advice.no_pillar(error) from None

@@ -10,7 +10,7 @@ import time
 import salt.utils.systemd
 from salt.exceptions import CommandExecutionError
 
-from _cmha.checks import host_findings, lines_without_code
+from _cmha.checks import host_findings
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import pause_mark
 from _cmha.fencing import devices as cmha_fencing
@@ -24,7 +24,6 @@ from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_daemons, uptime
 from _cmha.pacemaker import values as cib_values
-from _cmha.util import findings
 from _cmha.util import versions as version_order
 from _cmha.util.findings import WARNING, Finding
 from _cmha.util.processes import is_being_started
@@ -42,7 +41,7 @@ def cluster():
     What Corosync and Pacemaker say here, and which of their daemons hang.
 
     Returns a mapping: ``hangs``, ``recovers``, ``corosync``, ``cluster``, ``leftovers``, ``maintenance``,
-    ``pause``, ``pacemaker``, ``host`` and ``findings`` (see ``host_facts.Health``); ``cib``, its text with
+    ``pause``, ``pacemaker`` and ``host`` (see ``host_facts.Health``); ``cib``, its text with
     secrets masked, or ``None``; ``waits``, whether a tool would have to wait for something that hangs.
     """
     stopped = cmha_daemons.hanging()
@@ -66,9 +65,8 @@ def cluster():
     waits = bool(hangs or recovers)
     recovers += [] if waits else _given_up()
     return {
-        "hangs": [finding.line for finding in hangs],
-        "recovers": [finding.line for finding in recovers],
-        "findings": host_findings.to_json(hangs + recovers),
+        "hangs": host_findings.to_json(hangs),
+        "recovers": host_findings.to_json(recovers),
         "waits": waits,
         **seen,
         "leftovers": cib_configuration.move_constraints(seen["cib"]) if seen["cib"] else [],
@@ -96,7 +94,7 @@ def service(seen, resource, service, port, seconds):
 
     Returns a mapping: ``since``, ``service``, ``answers``, ``database``, ``frozen``, ``frozen_pid``,
     ``unable``, ``survival``, ``twice``, ``depends``, ``unfenced``, ``duel``, ``unsure``, ``broken``,
-    ``slow_page``, ``unasked_page``, ``blind_spot``, ``protection``, ``planned_work`` and ``findings``, see
+    ``slow_page``, ``unasked_page``, ``blind_spot``, ``protection`` and ``planned_work``, see
     ``host_facts.Health``.
     """
     cib, cluster = seen["cib"], seen["cluster"]
@@ -108,7 +106,7 @@ def service(seen, resource, service, port, seconds):
     survival, twice, hindered, depends, unsure = {}, [], [], [], None
     if cluster:
         try:
-            survival = crm_forecast.survival(resource, True)
+            survival = crm_forecast.survival(resource)
             # maintenance mode has a line of its own
             if not here and not seen["maintenance"]["on"]:
                 hindered = crm_forecast.hindrances(resource)
@@ -127,9 +125,8 @@ def service(seen, resource, service, port, seconds):
     is_starting = cluster and known and not here and is_being_started("/proc", resource)
     stopped_by_hand = cmha_life.describe_stop_by_hand(cib)
     faults = [agent_says["fault"]] if known and agent_says["fault"] else []
-    unable = host_findings.of_lines("service-cannot-start", faults) + hindered
-    unfenced = host_findings.of_lines("cannot-fence", _unfenced(cluster, here) if cluster else [])
-    duel = host_findings.of_lines("fence-race", _duel(cluster, cib) if cluster else [])
+    unfenced = _unfenced(cluster, here) if cluster else []
+    duel = _duel(cluster, cib) if cluster else []
     return {
         "since": since,
         "service": {
@@ -148,17 +145,15 @@ def service(seen, resource, service, port, seconds):
         "database": scm_settings.database() if port else None,
         "frozen": agent_says["frozen"],
         "frozen_pid": agent_says.get("frozen_pid"),
-        "unable": findings.lines(unable),
+        "unable": host_findings.to_json(faults + hindered),
         "survival": {
-            node: {key: each[key] for key in ("takes_over", "why")}
+            node: {**each, "why": host_findings.to_json(each["why"])}
             for node, each in survival.items()
         },
-        "findings": [cause for each in survival.values() for cause in each.get("findings", ())]
-        + host_findings.to_json(unable + unfenced + duel),
         "twice": twice,
         "depends": depends,
-        "unfenced": findings.lines(unfenced),
-        "duel": findings.lines(duel),
+        "unfenced": host_findings.to_json(unfenced),
+        "duel": host_findings.to_json(duel),
         "unsure": unsure,
     }
 
@@ -167,23 +162,6 @@ def _saved_cib(seen):
     with contextlib.suppress(CommandExecutionError):
         return None if seen["waits"] else crm.query()
     return None
-
-
-@contextlib.contextmanager
-def as_lines(lines):
-    """
-    For modules: what the body raises becomes a line, without this host's name, which whoever reads it puts
-    there.
-
-    lines
-        The list that gets it.
-    """
-    try:
-        yield
-    except CommandExecutionError as error:
-        own = f"{__grains__['id']}: "
-        said = str(error)
-        lines.append(lines_without_code.find_advice(said.removeprefix(own)))
 
 
 def _page(port, seconds, is_started):
@@ -308,14 +286,14 @@ def _twice(survival, resource):
 def _unfenced(cluster, here):
     """Why the node that has the service couldn't fence the other. The other says the same in ``survival``; a
     BMC of a node that is off has nothing to say."""
-    lines = []
-    with as_lines(lines):
+    faults = []
+    with host_findings.catch(faults, __grains__["id"], code="cannot-fence"):
         if not cluster["fencing"] or cluster["is_manual"] or crm.node() not in here:
             return []
         for name, node in cluster["nodes"].items():
             if name not in here and node["online"] and not node["remote"]:
-                lines += crm_forecast.unfenced(name)
-    return lines
+                faults += crm_forecast.unfenced(name)
+    return faults
 
 
 def _duel(cluster, cib):

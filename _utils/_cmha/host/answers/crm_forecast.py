@@ -5,11 +5,11 @@ state that there are now.
 
 import os
 import re
+from functools import partial
 
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
-from _cmha.checks import host_findings
 from _cmha.checks import obstacles as cib_obstacles
 from _cmha.checks import scenarios as cib_cases
 from _cmha.cib import configuration as cib_configuration
@@ -24,21 +24,21 @@ from _cmha.host.sbd import cmha_sbd, sbd_devices
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon, crm_simulate, fence_agents
-from _cmha.util import advised
 from _cmha.util import versions as version_order
-from _cmha.util.advised import Advised
-from _cmha.util.findings import WARNING, Finding
+from _cmha.util.findings import WARNING, Finding, summarize
+
+_cannot_fence = partial(Finding, "cannot-fence", WARNING)
 
 # Seconds for a fence device
 _FOR_A_DEVICE = 25
 # What sbd does: with two_node half of the nodes has quorum for Corosync, and not for sbd
-_LEFT_ALONE = Advised(
+_LEFT_ALONE = _cannot_fence(
     "SBD runs without a disk: when one host fails, the watchdog also resets the surviving host, because "
     "SBD ignores Corosync's two_node",
     "give the pair a quorum device, or give SBD a disk, or stop using SBD (docs/fencing.md)",
 )
 _WAITS_FOR_WATCHDOGS = "2.1.8"
-_GIVES_UP = Advised(
+_GIVES_UP = _cannot_fence(
     "fencing times out before stonith-watchdog-timeout has passed, so a lost host never counts as reset",
     "set a longer stonith-timeout in pillar",
 )
@@ -56,7 +56,7 @@ _MAY_STAY_DEAD = re.compile(
 _IN_PARTS = re.compile("invalid transition", re.IGNORECASE)
 
 
-def survival(resource, with_findings=False):
+def survival(resource):
     """
     For each node where a resource is started: where it goes when that node dies now, or why nowhere.
 
@@ -66,10 +66,8 @@ def survival(resource, with_findings=False):
 
     resource
         Id of a resource.
-    with_findings
-        Add ``findings``, that of each line in ``why``, as ``cmha_host.health`` has them.
 
-    Returns a mapping by node: ``takes_over``, the name of a node or ``None``, and ``why``, a list of lines.
+    Returns a mapping by node: ``takes_over``, the name of a node or ``None``, and ``why``, findings.
     Raises ``CommandExecutionError`` when no cluster answers here.
 
     Source: ``crm_simulate(8)``, ``corosync-quorumtool(8)``, ``stonith_admin(8)``.
@@ -82,9 +80,7 @@ def survival(resource, with_findings=False):
     foreseen = {}
     for node in where:
         takes_over, causes = _without(node, xml, seen, resource)
-        foreseen[node] = {"takes_over": takes_over, "why": [cause.line for cause in causes]}
-        if with_findings:
-            foreseen[node]["findings"] = host_findings.to_json(causes)
+        foreseen[node] = {"takes_over": takes_over, "why": causes}
     return foreseen
 
 
@@ -156,22 +152,17 @@ def restarts(resource, every):
     return bool(_started(then, resource)) and not then[resource]["failed"]
 
 
-def hindered(resource):
+def hindrances(resource):
     """
     Why Pacemaker starts a resource nowhere, and not on this node, though none is under way.
 
     resource
         Id of a resource.
 
-    Returns a list of lines. Raises ``CommandExecutionError`` when no cluster answers here.
+    Returns a list of findings. Raises ``CommandExecutionError`` when no cluster answers here.
 
     Source: ``crm_simulate(8)``.
     """
-    return [cause.line for cause in hindrances(resource)]
-
-
-def hindrances(resource):
-    """The findings of ``hindered``."""
     seen = crm.status()
     known = seen["resources"].get(resource)
     if not known or known["nodes"] or seen["dc"] is None:
@@ -280,7 +271,7 @@ def unfenced(node):
     seen = crm.status()
     xml = _resolved()
     if not _fences(seen, xml):
-        return ["fencing is off (stonith-enabled)"]
+        return [_cannot_fence("fencing is off (stonith-enabled)")]
     if manual.is_all(xml):
         return [manual.WAITS]
     return _unfenced(node, xml, [crm.node()], _is_up(seen["nodes"].get(node)))
@@ -325,7 +316,7 @@ def _without(dead, xml, seen, resource):
         first = by_itself and _waits_for_fencing(xml, resource, nodes[dead]["id"], left)
         why = _not_fenced(dead, nodes, xml, others) if first else []
         if why:
-            return None, host_findings.of_lines("cannot-fence", why)
+            return None, why
         return found, [
             Finding(
                 "dependency-starts-nowhere",
@@ -379,20 +370,17 @@ def _waits_for_fencing(xml, resource, dead, left):
 def _not_fenced(dead, nodes, xml, others):
     """Why nothing would start: each node that may still run it has to be fenced first, also one that only
     the configuration knows."""
-    lines = _unfenced(dead, xml, others, _is_up(nodes[dead]))
+    faults = _unfenced(dead, xml, others, _is_up(nodes[dead]))
     for name, each in nodes.items():
         if name != dead and each["unclean"] and not each["remote"]:
             advice = f"if {name} is no longer a node, run crm_node --force --remove {each['id']}"
-            lines += [
-                advised.add_advice(line, advice)
-                for line in _unfenced(name, xml, others, online=False)
-            ]
-    return lines
+            faults += [each.advising(advice) for each in _unfenced(name, xml, others, online=False)]
+    return faults
 
 
 def _unfenced(dead, xml, others, online=True):
     """
-    Why that node wouldn't be fenced, a list of lines. The scheduler takes it that whoever has a device can
+    Why that node wouldn't be fenced, a list of findings. The scheduler takes it that whoever has a device can
     fence with it; only the fencer knows for whom it is, and only the device whether it answers. Both are
     asked on a host that is left.
     """
@@ -413,15 +401,15 @@ def _unfenced(dead, xml, others, online=True):
             answer = cmha_bounded.run(["stonith_admin", "--list", dead], seconds=_FOR_A_DEVICE)
     said = answer["stdout"] + answer["stderr"]
     if answer.get("late"):
-        line = Advised(f"no responding fence device can fence {dead}", look)
-        return [line] if device_check.are_all_down() else []
+        fault = _cannot_fence(f"no responding fence device can fence {dead}", look)
+        return [fault] if device_check.are_all_down() else []
     if answer["retcode"] != 0 and not _NO_DEVICE.search(said):
         lines = " ".join(said.split())[:300]
         raise CommandExecutionError(
             f"{__grains__['id']}: stonith_admin --list {dead} failed: {lines}"
         )
     if _NO_DEVICE.search(said):
-        return [Advised(f"no running fence device can fence {dead}", look)]
+        return [_cannot_fence(f"no running fence device can fence {dead}", look)]
     devices = _devices(xml, answer["stdout"])
     silent = _silent(dead, devices, xml, online)
     levels = cib_fencing.fencing_levels(xml, dead)
@@ -429,11 +417,8 @@ def _unfenced(dead, xml, others, online=True):
     helps = {name for name, each in devices.items() if fence_agents.asks_the_network(each["agent"])}
     why = _lacking(dead, levels, works, helps)
     if not levels and silent and not works:
-        *faults, last = silent.values()
-        lead = f"no responding fence device can fence {dead}: " + "".join(
-            f"{each}; " for each in faults
-        )
-        why = [advised.prefix(lead, last)]
+        told = summarize(f"no responding fence device can fence {dead}: ", list(silent.values()))
+        why = [_cannot_fence(told.text, told.advice)]
     return why
 
 
@@ -451,19 +436,21 @@ def _silent(dead, devices, xml, online):
     properties = cib_configuration.model(xml, ["properties"])["properties"]
     for name, device in devices.items():
         if fence_agents.only_helps(device["agent"]):
-            silent[name] = f"{name}: {device['agent']} can't power off a host by itself"
+            silent[name] = _cannot_fence(
+                f"{name}: {device['agent']} can't power off a host by itself"
+            )
             continue
         if device.get("params_sets"):
             continue
         fault = device_check.find_fault(name, device, dead, xml, _FOR_A_DEVICE, is_online=online)
         if fault:
-            silent[name] = advised.prefix(f"{name}: ", fault)
+            silent[name] = fault.preceded_by(f"{name}: ")
             continue
         params = device.get("params", {})
         time = fence_agents.time_for(params, properties)
         useless = sbd_devices.useless(device["agent"], params, time)
         if useless:
-            silent[name] = advised.prefix(f"{name}: ", useless)
+            silent[name] = useless.preceded_by(f"{name}: ")
     return silent
 
 
@@ -482,7 +469,7 @@ def _lacking(dead, levels, running, helps=frozenset()):
         f"level {index} is missing {' and '.join(each)}" for index, each in lacks.items()
     )
     text = f"no level of the fencing topology can fence {dead}: {said}"
-    return [Advised(text, f"see stonith_admin --list {dead}")]
+    return [_cannot_fence(text, f"see stonith_admin --list {dead}")]
 
 
 def _why_not(node, dead, state, xml, takes_over):

@@ -11,6 +11,7 @@ from salt.exceptions import CommandExecutionError
 from _cmha.cloudera import http_check
 from _cmha.host.dunders import __opts__, __pillar__
 from _cmha.pillar import spelling
+from _cmha.util.host_fault import HostFaultError
 
 log = logging.getLogger(__name__)
 
@@ -53,8 +54,8 @@ def fault(port, address="127.0.0.1", seconds=http_check.MOST_SECONDS):
         found = http_check.fault(*question)
     except Exception as error:
         log.warning("cmha's HTTP check of port %s failed", port, exc_info=True)
-        raise CommandExecutionError(
-            f"internal error in cmha's HTTP check ({type(error).__name__}); see the minion's log"
+        raise HostFaultError(
+            f"internal error in cmha's HTTP check ({type(error).__name__})", "see the minion's log"
         ) from None
     return found and dataclasses.asdict(found)
 

@@ -17,6 +17,7 @@ from _cmha.host.pacemaker import crm, crm_scheduler
 from _cmha.pacemaker import change_summary as crm_summary
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
 from _cmha.pillar import tolerated
+from _cmha.util.host_fault import HostFaultError
 from _cmha.util.mappings import mapping
 
 
@@ -113,10 +114,11 @@ def _require_nodes(xml, wanted):
     faults = [f"{node} is missing" for node in sorted(wanted - found)]
     faults += [f"{node} is unexpected" for node in sorted(found - wanted)]
     if faults:
-        raise CommandExecutionError(
+        raise HostFaultError(
             f"{__grains__['id']}: the cluster's nodes should be {', '.join(sorted(wanted))}, but "
-            f"{'; '.join(faults)}; if a node is missing, start corosync on it. If a node is unexpected, "
-            "wait until it has left Corosync, then run crm_node --force --remove ID"
+            f"{'; '.join(faults)}",
+            "if a node is missing, start corosync on it. If a node is unexpected, "
+            "wait until it has left Corosync, then run crm_node --force --remove ID",
         )
 
 

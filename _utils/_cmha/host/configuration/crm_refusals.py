@@ -17,6 +17,8 @@ from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import unknown_words as pacemaker_words
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
+from _cmha.util.findings import summarize
+from _cmha.util.host_fault import HostFaultError
 
 log = logging.getLogger(__name__)
 
@@ -83,9 +85,9 @@ def _refuse_purge_of_running(purged):
     running = [each for each in purged if seen.get(each, {}).get("active")]
     if running:
         where = ", ".join(f"{each} (on {', '.join(seen[each]['nodes'])})" for each in running)
-        raise CommandExecutionError(
-            f"{__grains__['id']}: the purge would remove running resources: {where}; declare them, or "
-            "list them under absent to remove them"
+        raise HostFaultError(
+            f"{__grains__['id']}: the purge would remove running resources: {where}",
+            "declare them, or list them under absent to remove them",
         )
 
 
@@ -154,7 +156,7 @@ def _require_watchdog(changes, declared):
         return
     problems = cmha_sbd.problems((declared or {}).get("properties") or {})
     if problems:
-        raise CommandExecutionError(f"{__grains__['id']}: {'; '.join(problems)}")
+        raise HostFaultError.of([summarize(f"{__grains__['id']}: ", problems)])
 
 
 def _warnings(before, wanted, declared, found):
@@ -239,9 +241,10 @@ def _refuse_deadlock(before, wanted):
     ]
     waits = crm_scheduler.waits_for_itself
     if orders and waits(wanted["xml"]) and not waits(before):
-        raise CommandExecutionError(
+        raise HostFaultError(
             f"{__grains__['id']}: the change creates an ordering loop, so the resources could never start "
-            f"again after a stop; check {', '.join(orders)}, and the existing orders, groups and tags"
+            f"again after a stop",
+            f"check {', '.join(orders)}, and the existing orders, groups and tags",
         )
 
 

@@ -14,6 +14,7 @@ import salt.utils.path
 import salt.utils.yaml
 from salt.exceptions import CommandExecutionError
 
+from _cmha.checks import host_findings
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import declaration as cib_declared
 from _cmha.cib import heal_constraint
@@ -37,9 +38,11 @@ from _cmha.pillar import platform as cmha_platform
 from _cmha.pillar import site as cmha_site
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import commands as cmha_advice
+from _cmha.util import host_fault
 from _cmha.util import versions as version_order
 from _cmha.util.errors import SiteError
 from _cmha.util.findings import to_plain
+from _cmha.util.host_fault import HostFaultError
 
 # The last part of Salt's root directory on a host where salt-ssh runs it
 _OF_SALT_SSH = "running_data"
@@ -83,9 +86,9 @@ def _fetched(saltenv):
     paths = __salt__["cp.cache_files"](names, saltenv=saltenv)
     for name, path in zip(names, paths):
         if not path:
-            raise CommandExecutionError(
-                f"{__grains__['id']}: the master has no {name} in the environment {saltenv}; set this "
-                "minion's saltenv, or add saltenv=… to the command"
+            raise HostFaultError(
+                f"{__grains__['id']}: the master has no {name} in the environment {saltenv}",
+                "set this minion's saltenv, or add saltenv=… to the command",
             )
     return paths
 
@@ -121,10 +124,11 @@ def mapping(defaults, platforms, pillar=None, gets_key=False):
         packages = cmha_platform.packages(platform, crmsh, backend, has_device, for_fencing)
         daemons = _services(cmha_site.daemons(has_device))
     except SiteError as error:
-        mistakes = [each.to_finding().to_json() for each in error.mistakes]
+        mistakes = host_findings.to_json(each.to_finding() for each in error.mistakes)
         return {"error": str(error), "mistakes": mistakes}
     except (ValueError, CommandExecutionError) as error:
-        return {"error": str(error)}
+        mistakes = host_findings.to_json(host_fault.list_findings(error))
+        return {"error": str(error), "mistakes": mistakes}
     cmha = {
         **platform,
         **pair,
@@ -237,9 +241,9 @@ def _need_pillar():
     """salt-ssh runs modules on the host while state files are rendered, and gives them no pillar. Or somebody
     has typed ``salt-run state.orch cmha``."""
     if __opts__.get("__role") == "master":
-        raise CommandExecutionError(
-            "this state is for the pair's hosts, not for the master; did you mean "
-            "salt-run state.orch cmha.orchestrate?"
+        raise HostFaultError(
+            "this state is for the pair's hosts, not for the master",
+            "did you mean salt-run state.orch cmha.orchestrate?",
         )
     if _is_rendered_by_ssh():
         raise CommandExecutionError(_not_by_ssh())

@@ -6,7 +6,6 @@ import hashlib
 import os
 import tempfile
 
-from _cmha.checks import host_findings
 from _cmha.corosync import conf as corosync_conf
 from _cmha.corosync import nodelist
 from _cmha.corosync import render as corosync_text
@@ -115,16 +114,14 @@ def _tried(cmha, key, directory):
     return cmha_bounded.run(["sh", "-c", check])
 
 
-def drift(cmha, as_findings=False):
+def drift(cmha):
     """
     What of Corosync's files, memory and packages isn't as pillar says.
 
     cmha
         What the map gives this host, see ``cmha.mapping``.
-    as_findings
-        Return findings, as ``cmha_host.health`` has them.
 
-    Returns a list of lines.
+    Returns a list of findings.
     """
     file, wanted = (corosync_conf.keys(said) for said in (cmha_corosync.conf(), text(cmha)))
     found = [
@@ -175,4 +172,4 @@ def drift(cmha, as_findings=False):
         )
         for name, change in versions.items()
     ]
-    return host_findings.to_json(found) if as_findings else [finding.line for finding in found]
+    return found

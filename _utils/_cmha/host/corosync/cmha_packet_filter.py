@@ -19,6 +19,7 @@ from _cmha.corosync import firewall_syntax as packet_rules
 from _cmha.host.dunders import __grains__, __salt__
 from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.util.findings import WARNING, Finding
+from _cmha.util.host_fault import HostFaultError
 
 _UFW_CONF = "/etc/ufw/ufw.conf"
 
@@ -222,9 +223,10 @@ def _iptables_save(command):
         return {"stdout": "", "stderr": ""}
     answer = _answered(f"{command}-save", "-t", "filter")
     if _INCOMPATIBLE.search(answer["stdout"]):
-        raise CommandExecutionError(
+        raise HostFaultError(
             f"{command} on {__grains__['id']} can't read the host's rules, because some were created with "
-            "nft; set firewall: {backend: nftables} in pillar"
+            "nft",
+            "set firewall: {backend: nftables} in pillar",
         )
     return answer
 

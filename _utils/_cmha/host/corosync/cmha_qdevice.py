@@ -27,6 +27,7 @@ from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.pillar import platform as cmha_platform
 from _cmha.util import certificates
+from _cmha.util.host_fault import HostFaultError
 
 _DIRECTORY = "/etc/corosync/qdevice/net/nssdb"
 _AUTHORITY, _OWN = "QNet CA", "Cluster Cert"
@@ -59,9 +60,9 @@ def request(cluster_name, authority):
     _need(_CERTUTIL, "-r", "-n", cluster_name)
     # its exit code is 0 whatever becomes of it
     if not os.path.exists(_REQUEST) or not os.path.getsize(_REQUEST):
-        raise CommandExecutionError(
-            f"{__grains__['id']}: {_CERTUTIL} -r created no certificate request; check that NSS's "
-            "certutil works"
+        raise HostFaultError(
+            f"{__grains__['id']}: {_CERTUTIL} -r created no certificate request",
+            "check that NSS's certutil works",
         )
     with salt.utils.files.fopen(_REQUEST, "rb") as file:
         return base64.b64encode(file.read()).decode()
@@ -72,9 +73,9 @@ def accept(certificate, cluster_name):
     with certificates.in_file(certificate) as path:
         _need(_CERTUTIL, "-M", "-c", path)
     if not certified(cluster_name):
-        raise CommandExecutionError(
-            f"{__grains__['id']}: {_CERTUTIL} -M didn't import the certificate for {cluster_name}; check "
-            "that NSS's certutil works"
+        raise HostFaultError(
+            f"{__grains__['id']}: {_CERTUTIL} -M didn't import the certificate for {cluster_name}",
+            "check that NSS's certutil works",
         )
     daemon = cmha_platform.service("corosync-qdevice", __grains__.get("init"))
     silent = cmha_services.seen(daemon)["active"] and not status()["votes"]

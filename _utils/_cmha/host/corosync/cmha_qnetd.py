@@ -16,6 +16,7 @@ from salt.exceptions import CommandExecutionError
 from _cmha.host.dunders import __grains__
 from _cmha.host.system import cmha_bounded
 from _cmha.util import certificates, regular_file, x509
+from _cmha.util.host_fault import HostFaultError
 
 _DIRECTORY = "/etc/corosync/qnetd/nssdb"
 _NAME = re.compile(r"[A-Za-z0-9._-]+")
@@ -34,9 +35,10 @@ def sign(request, cluster_name):
         )
     # the tool signs whatever is asked for, and the name in a certificate says for which cluster it speaks
     if x509.requested_name(request) != cluster_name:
-        raise CommandExecutionError(
+        raise HostFaultError(
             f"{__grains__['id']}: the certificate request wasn't signed, because its subject isn't "
-            f"exactly CN={cluster_name}; check the host that sent the request"
+            f"exactly CN={cluster_name}",
+            "check the host that sent the request",
         )
     signed = f"{_DIRECTORY}/cluster-{cluster_name}.crt"
     with contextlib.suppress(FileNotFoundError):
@@ -71,7 +73,8 @@ def _read(path):
     try:
         return regular_file.read(path)
     except OSError as error:
-        raise CommandExecutionError(
+        raise HostFaultError(
             f"{__grains__['id']}: corosync-qnetd has no certificate authority on this host ({path}: "
-            f"{error.strerror}); run corosync-qnetd-certutil -i"
+            f"{error.strerror})",
+            "run corosync-qnetd-certutil -i",
         ) from None

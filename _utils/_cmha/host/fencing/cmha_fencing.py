@@ -30,9 +30,10 @@ from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import spelling
-from _cmha.util import advised, masking, private_file
+from _cmha.util import masking, private_file
 from _cmha.util import versions as version_order
-from _cmha.util.advised import Advised
+from _cmha.util.findings import WARNING, Finding
+from _cmha.util.host_fault import HostFaultError
 
 # Of an agent's status
 _ON, _OFF = 0, 2
@@ -236,7 +237,7 @@ def ask(  # noqa: PLR0917
         there.
 
     Returns a mapping: ``works``, ``None`` for a device that isn't asked (an agent of another kind, a secret
-    that Pacemaker keeps itself); ``why``, a line, where it doesn't work or wasn't asked; and ``late``,
+    that Pacemaker keeps itself); ``why``, a finding, where it doesn't work or wasn't asked; and ``late``,
     whether it was given up. An agent of cluster-glue, and one that has no ``status``, says whether the device
     answers, and not whether the node is on.
 
@@ -247,19 +248,24 @@ def ask(  # noqa: PLR0917
         params = {**_staying(_params_in_cib(device, agent), said), **said}
     if fence_agents.has_secrets_of_pacemaker(params):
         return _answer(
-            None, f"{agent} wasn't tested: Pacemaker stores its secrets (crm resource secret)"
+            None,
+            _cannot_fence(
+                f"{agent} wasn't tested: Pacemaker stores its secrets (crm resource secret)"
+            ),
         )
     program = fence_agents.program(agent)
     plugin = fence_agents.plugin(agent)
     if not program and not plugin:
-        return _answer(None, f"{agent} wasn't tested: cmha can't run that kind of agent")
+        return _answer(
+            None, _cannot_fence(f"{agent} wasn't tested: cmha can't run that kind of agent")
+        )
     path = salt.utils.path.which(program or _CALLS_PLUGINS)
     if path is None:
         return _answer(False, _there_is_no(program or plugin))
     known = list(crm_agents.parameters(agent) or {})
     twice = fence_agents.plugs_twice(params, known, _takes())
     if twice:
-        return _answer(False, _twice_line(params, twice))
+        return _answer(False, _two_plugs(params, twice))
     of_sbd = cmha_sbd.environment() if fencing_sbd.writes_to_disk(agent) else {}
     env = {**fencer_environment.read(__grains__.get("init")), **of_sbd, **_AS_PACEMAKER}
     with _with_passwords(params, device) as tried:
@@ -282,19 +288,19 @@ def strangers(devices, has_plugins=True):
     has_plugins
         Whether the platform has the agents of cluster-glue.
 
-    Returns a list of lines.
+    Returns a list of findings.
     """
     found = {
         name: fence_agents.program(each["agent"])
         for name, each in devices.items()
         if not cmha_fence_packages.knows(each["agent"])
     }
-    lines = [
-        advised.prefix(f"{name}: ", _there_is_no(program))
+    missing = [
+        _there_is_no(program).preceded_by(f"{name}: ")
         for name, program in found.items()
         if program and not salt.utils.path.which(program)
     ]
-    return lines if has_plugins else lines + _unsupported_plugins(devices)
+    return missing if has_plugins else missing + _unsupported_plugins(devices)
 
 
 def _unsupported_plugins(devices):
@@ -302,7 +308,9 @@ def _unsupported_plugins(devices):
         return []  # somebody has brought them
     plugin = fence_agents.plugin
     return [
-        Advised(
+        Finding(
+            "fence-agent-missing",
+            WARNING,
             f"{name}: {plugin(each['agent'])} is an agent of cluster-glue, which this distribution's "
             "Pacemaker doesn't support",
             "use an agent of fence-agents, such as fence_ipmilan",
@@ -316,7 +324,9 @@ def _there_is_no(agent):
     question = cmha_fence_packages.suggest(agent)
     advice = "name its package in cmha:fencing:packages"
     advice = f"{question} Otherwise, {advice}" if question else advice
-    return Advised(f"the fence agent {agent} isn't installed", advice)
+    return Finding(
+        "fence-agent-missing", WARNING, f"the fence agent {agent} isn't installed", advice
+    )
 
 
 def _judged(said, params, target, online):
@@ -329,7 +339,7 @@ def _judged(said, params, target, online):
             f"the device reports that {target} is off, but {target} is online, so the device controls a "
             "different host"
         )
-        return _answer(False, line)
+        return _answer(False, _cannot_fence(line))
     secrets = [kept["password"] for kept in _passwords()]
     line = fence_agents.answer(said["stderr"] or said["stdout"], params, secrets)
     if _SAYS_NO.match(line):
@@ -337,7 +347,7 @@ def _judged(said, params, target, online):
             "the device refused the request or didn't answer; the fence agent's messages are in the "
             "system log"
         )
-    return _answer(False, line, late=bool(said.get("late")))
+    return _answer(False, _cannot_fence(line), late=bool(said.get("late")))
 
 
 def _takes():
@@ -347,9 +357,9 @@ def _takes():
     return "port" if old else "plug"
 
 
-def _twice_line(params, sent):
+def _two_plugs(params, sent):
     (own,) = {"port", "plug"} - {sent}
-    return Advised(
+    return _cannot_fence(
         f"the device has {own}={params[own]}, and Pacemaker would also send the node's name as {sent}, so "
         "the agent may switch the wrong machine",
         f"add pcmk_host_argument: {own} to the device's params",
@@ -366,9 +376,10 @@ def fence(node, seconds=1200):
     done = cmha_bounded.run(command, seconds=seconds)
     took = time.monotonic() - began
     if done.get("late"):
-        raise CommandExecutionError(
+        raise HostFaultError(
             f"{__grains__['id']}: the fencing of {node} has no result yet: it is still in progress after "
-            f"{took:.0f} s; see stonith_admin --history {node}"
+            f"{took:.0f} s",
+            f"see stonith_admin --history {node}",
         )
     if done["retcode"] != 0:
         said = fence_agents.answer(done["stderr"] or done["stdout"], {})
@@ -529,6 +540,10 @@ def _params_in_cib(device, agent):
     template = there.get("templates", {}).get(own.get("agent", "").removeprefix("@"), {})
     is_same = template.get("agent", own.get("agent")) == agent
     return {**template.get("params", {}), **own.get("params", {})} if is_same else {}
+
+
+def _cannot_fence(text, advice=None):
+    return Finding("cannot-fence", WARNING, text, advice)
 
 
 def _answer(works, why=None, late=False):

@@ -8,7 +8,6 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from _cmha.checks import lines_without_code
 from _cmha.cib import configuration
 from _cmha.fencing import passwords
 from _cmha.host.fencing import cmha_fencing
@@ -16,17 +15,20 @@ from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import fence_agents
 from _cmha.util import refused_logins
+from _cmha.util.findings import WARNING, Finding
 
 # Agents report a refused login as they report any fault. One that fails later has waited for a silent device.
 _REFUSAL_SECONDS = 15
-_REPLACED = (
-    "the device doesn't work in Pacemaker, and the new password from pillar isn't on this host yet"
+_REPLACED = Finding(
+    "cannot-fence",
+    WARNING,
+    "the device doesn't work in Pacemaker, and the new password from pillar isn't on this host yet",
 )
 
 
 def find_fault(
     name: str, device: Mapping[str, Any], target: str, cib: str, seconds: float, *, is_online: bool
-) -> str | None:
+) -> Finding | None:
     """Why the device wouldn't fence the ``target`` from this host."""
     agent, params = device["agent"], device.get("params", {})
     # Only ``cmha_host.health`` hurries, and has a fresh pillar. Other callers are about to fence.
@@ -37,7 +39,7 @@ def find_fault(
     account = refused_logins.Account(f"device-{name}", login, refused_logins.is_backing_off())
     refusal = account.recall_refusal()
     if refusal and _last_start(cib, name, target) < int(refusal.at):
-        return lines_without_code.find_advice(refusal.text)  # a note has only the line
+        return Finding("cannot-fence", WARNING, refusal.text)
 
     began = time.monotonic()
     with cmha_bounded.patience():
@@ -45,11 +47,12 @@ def find_fault(
     if answer["works"] is not False:
         account.note_success()
         return None
-    why: str = answer["why"]
+    why: Finding = answer["why"]
     if answer["late"]:  # a cloud may take its time, and work all the same
         return why if _has_failed(crm.status(), name) else None
-    if time.monotonic() - began < _REFUSAL_SECONDS:
-        account.note_refusal(why)
+    # cmha has advice only for what it finds before a login, such as a missing agent
+    if not why.advice and time.monotonic() - began < _REFUSAL_SECONDS:
+        account.note_refusal(why.text)
     return why
 
 

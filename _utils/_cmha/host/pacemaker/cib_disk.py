@@ -18,6 +18,7 @@ from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded
 from _cmha.util import limits, private_file, regular_file
+from _cmha.util.host_fault import HostFaultError
 
 _WRITTEN = 3  # seconds within which a change is on the disk
 # The CIB manager, by its name before Pacemaker 2 or since, writes again when it gets this signal
@@ -58,9 +59,9 @@ def save():
             raise CommandExecutionError(f"{__grains__['id']}: {command[0]} failed: {said}")
     if outdated(crm.query()):
         place = os.path.dirname(cib_configuration.file())
-        raise CommandExecutionError(
-            f"{__grains__['id']}: Pacemaker still can't save its configuration in {place}; check the free "
-            "space, and search Pacemaker's log for 'disk writes'"
+        raise HostFaultError(
+            f"{__grains__['id']}: Pacemaker still can't save its configuration in {place}",
+            "check the free space, and search Pacemaker's log for 'disk writes'",
         )
 
 

@@ -14,7 +14,7 @@ from _cmha.cloudera.host_files import USER
 from _cmha.host.dunders import __grains__
 from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.util import processes, regular_file
-from _cmha.util.advised import Advised
+from _cmha.util.findings import WARNING, Finding
 from _cmha.util.processes import read_stat
 
 # Pacemaker's OCF_ROOT; the path is the guide's.
@@ -149,14 +149,15 @@ def main_process(service):
 
 def fault(agent, params=None):
     """
-    Why an agent couldn't start its resource on this host, as ``seen`` has it; ``None`` where nothing shows.
+    Why an agent couldn't start its resource on this host, as ``seen`` has it, in a line; or ``None``.
 
     agent, params
         See ``monitor``.
     """
     # that systemd is late says nothing of this resource
     unit = {**_unit(_service_of(agent), agent), "late": None}
-    return _fault(agent, params or {}, unit, None)
+    found = _fault(agent, params or {}, unit, None)
+    return found and found.line
 
 
 def _service_of(agent):
@@ -263,13 +264,17 @@ def _fault(agent, params, unit, said):
     if standard in ("lsb", "ocf"):
         broken = _broken_script(agent, params, said)
         if broken:
-            return broken
+            return _cannot_start(broken)
     elif standard in ("systemd", "service") and unit["there"] is False:
-        return f"{agent} is missing: systemd has no unit {name}"
+        return _cannot_start(f"{agent} is missing: systemd has no unit {name}")
     # init scripts, too, pass on to systemd
     if unit["masked"]:
-        return Advised(f"{unit['name']} is masked", f"run systemctl unmask {unit['name']}")
-    return unit.get("late")
+        return _cannot_start(f"{unit['name']} is masked", f"run systemctl unmask {unit['name']}")
+    return _cannot_start(unit["late"]) if unit.get("late") else None
+
+
+def _cannot_start(text, advice=None):
+    return Finding("service-cannot-start", WARNING, text, advice)
 
 
 def _broken_script(agent, params, said):

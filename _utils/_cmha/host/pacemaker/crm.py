@@ -23,6 +23,7 @@ from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
 from _cmha.util import limits, polling, regular_file
+from _cmha.util.host_fault import HostFaultError
 
 # CRM_EX_USAGE, of sysexits.h
 _USAGE = 64
@@ -267,9 +268,10 @@ def _ask_until_readable(tool, ask, is_readable):
 
     seconds = _UNREADABLE_SECONDS_IN_A_HURRY if cmha_bounded.hurried() else _UNREADABLE_SECONDS
     if not polling.until(has_answered, seconds):
-        raise CommandExecutionError(
+        raise HostFaultError(
             f"{__grains__['id']}: {tool} has given no readable answer for {seconds} s "
-            f"({_said(answers[-1])}); see journalctl -u pacemaker"
+            f"({_said(answers[-1])})",
+            "see journalctl -u pacemaker",
         )
     return answers[-1]
 

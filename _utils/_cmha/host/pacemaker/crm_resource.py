@@ -14,6 +14,7 @@ from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
+from _cmha.util.host_fault import HostFaultError
 
 # Seconds for which a cluster rests that won't do anything more
 _PATIENCE = 10
@@ -58,9 +59,10 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
             return [each for each in _failed_since(failed_before, seen) if each["node"] == node]
 
         outcome = _taken_back(resource, before, timeout, watch, brought)
+        told = error.findings[0].followed_by(f"; {outcome}")
         if isinstance(error, StartFailed):
-            raise StartFailed(f"{error}; {outcome}", error.reason, error.time) from None
-        raise CommandExecutionError(f"{error}; {outcome}") from None
+            raise StartFailed(told.text, error.reason, error.time, told.advice) from None
+        raise HostFaultError(told.text, told.advice) from None
     return crm.started(resource)
 
 
@@ -187,16 +189,18 @@ def _raise_failed(doing, answer):
 # --- how a move goes -----------------------------------------------------------------------------
 
 
-class _MoveFailed(CommandExecutionError):
+class _MoveFailed(HostFaultError):
     """A move that was begun, and didn't end as it should."""
 
 
 class StartFailed(_MoveFailed):
     """The move's target has had its turn, and has failed. A stop that fails elsewhere says nothing of it."""
 
-    def __init__(self, line: str, reason: str = "", failed_at: float = 0) -> None:
-        super().__init__(line)
-        self.reason, self.time = reason or line, failed_at or time.time()
+    def __init__(
+        self, text: str, reason: str = "", failed_at: float = 0, advice: "str | None" = None
+    ) -> None:
+        super().__init__(text, advice)
+        self.reason, self.time = reason or str(self), failed_at or time.time()
 
 
 @contextlib.contextmanager
@@ -208,9 +212,10 @@ def _cleared_afterwards(resource, nodes):
         try:
             _clear_each(resource, nodes)
         except CommandExecutionError as another:
-            raise type(error)(
-                f"{error}; the move's location constraint couldn't be removed either: {another}; run "
-                f"crm_resource --clear --resource {resource}"
+            kind = type(error) if isinstance(error, _MoveFailed) else HostFaultError
+            raise kind(
+                f"{error}; the move's location constraint couldn't be removed either: {another}",
+                advice=f"run crm_resource --clear --resource {resource}",
             ) from None
         raise
     except BaseException:
@@ -305,8 +310,9 @@ def _raise_what_no_waiting_ends(resource, node, failure, found):
     if (failure["task"], failure["node"]) == ("stop", node):
         raise StartFailed(  # whatever started there, has to be ended there, and not where it was
             f"{__grains__['id']}: {resource} failed to start on {node}, and then failed to stop there: "
-            f"{failure['reason']}; {crm_mon.how_to_mend(failure)}",
+            f"{failure['reason']}",
             f"it failed to start, and then failed to stop ({failure['reason']})",
+            advice=crm_mon.how_to_mend(failure),
         )
     if failure["task"] == "stop":
         raise CommandExecutionError(
@@ -316,9 +322,9 @@ def _raise_what_no_waiting_ends(resource, node, failure, found):
         )
     if (failure["task"], failure["node"]) == ("start", node):
         raise StartFailed(
-            f"{__grains__['id']}: {resource} failed to start on {node}: {failure['reason']}; "
-            f"{crm_mon.how_to_mend(failure)}",
+            f"{__grains__['id']}: {resource} failed to start on {node}: {failure['reason']}",
             f"its start failed ({failure['reason']})",
+            advice=crm_mon.how_to_mend(failure),
         )
 
 

@@ -15,8 +15,8 @@ from _cmha.host.pacemaker import crm
 from _cmha.host.sbd import sbd_disk, watchdog
 from _cmha.host.system import cmha_bounded, cmha_services, started_with
 from _cmha.pacemaker import values as cib_values
-from _cmha.util import advised, environment_file, shell_variables
-from _cmha.util.advised import Advised
+from _cmha.util import environment_file, shell_variables
+from _cmha.util.findings import Finding
 from _cmha.util.processes import cluster_pids
 
 # Where a distribution keeps its settings, and where its process says that it runs
@@ -52,7 +52,7 @@ def problems(properties, starts=False):
     starts
         Corosync is still to start here, and SBD with it.
 
-    Returns a list of lines.
+    Returns a list of findings.
 
     Source: Pacemaker's lib/common/watchdog.c; ``sbd(8)``.
     """
@@ -64,7 +64,7 @@ def problems(properties, starts=False):
     if not there:
         doing = "start with Corosync" if starts else "run"
         return [
-            Advised(
+            cmha_sbd.unfit(
                 f"{name} is {value}, but SBD doesn't {doing} on this host, so Pacemaker would shut down",
                 f"set up SBD (docs/fencing.md, SBD), or set {name}: 0 while the cluster runs",
             )
@@ -72,7 +72,7 @@ def problems(properties, starts=False):
     needs = _watchdogs_time()
     if isinstance(wanted, int) and isinstance(needs, int) and 0 < wanted <= needs:
         return [
-            Advised(
+            cmha_sbd.unfit(
                 f"{name} is {value}, but SBD's watchdog needs {needs / 1000:g} s to reset this host "
                 "(SBD_WATCHDOG_TIMEOUT), so Pacemaker would shut down, or start the service on the peer "
                 "while the service still runs here",
@@ -89,24 +89,24 @@ def unfit(wanted):
     wanted
         See ``cmha_sbd.set_up``.
 
-    Returns a list of lines.
+    Returns a list of findings.
 
     Source: ``sbd(8)``.
     """
     init = __grains__.get("init")
     if init != "systemd":  # elsewhere SBD doesn't start with Corosync
         return [
-            Advised(
+            cmha_sbd.unfit(
                 f"SBD needs systemd, and this host has {init}",
                 "use a fence device, see docs/fencing.md",
             )
         ]
     found = [sbd_disk.unfit(disk, wanted) for disk in wanted["disks"]]
-    lines = [line for line in found if line]
-    if len(lines) < len(found):
-        lines = [advised.add_advice(line, _WITHOUT_IT) for line in lines]
+    faults = [fault for fault in found if fault]
+    if len(faults) < len(found):
+        faults = [fault.advising(_WITHOUT_IT) for fault in faults]
     no_watchdog = watchdog.why_unfit(wanted["settings"]["SBD_WATCHDOG_DEV"])
-    return [*lines, no_watchdog] if no_watchdog else lines
+    return [*faults, no_watchdog] if no_watchdog else faults
 
 
 def options_with_name(name: str) -> str:
@@ -120,12 +120,12 @@ def is_over(properties: dict) -> bool:
     return os.path.exists(DROP_IN) and not timeout(properties) and not watched()
 
 
-def why_not_found(node: str) -> "str | None":
+def why_not_found(node: str) -> "Finding | None":
     """Why SBD would never find this host's node in Pacemaker, and so never learn that it has no quorum."""
     name = slot()
     if name.lower() == node.lower():
         return None
-    return Advised(
+    return cmha_sbd.unfit(
         f"SBD calls this host {name}, but its node is {node}, so SBD would never reset this host when it "
         "is cut off",
         f"add -n {node} to SBD_OPTS and restart the cluster on this host, or have cmha set SBD up",
@@ -197,7 +197,7 @@ def too_quick(properties, sync_timeout):
     sync_timeout
         Milliseconds, see ``corosync-qdevice(8)``.
 
-    Returns a line, or ``None``.
+    Returns a finding, or ``None``.
 
     Source: ``sbd(8)``; Corosync's ``sync_timeout``.
     """
@@ -212,7 +212,7 @@ def too_quick(properties, sync_timeout):
     if str(waits).startswith("-"):  # Pacemaker then takes twice the watchdog's time
         waits = 2 * needs
     if needs <= sync_timeout:
-        return Advised(
+        return cmha_sbd.unfit(
             f"SBD's watchdog resets this host after {needs / 1000:g} s (SBD_WATCHDOG_TIMEOUT), but Corosync "
             f"waits up to {sync_timeout / 1000:g} s for the quorum device when a host is lost, so SBD "
             "doesn't trust the quorum",
@@ -221,7 +221,7 @@ def too_quick(properties, sync_timeout):
         )
     least = cmha_sbd.least_wait(needs // 1000, sync_timeout)
     if isinstance(waits, int) and waits < least * 1000:
-        return Advised(
+        return cmha_sbd.unfit(
             f"the peer counts this host as fenced after {waits / 1000:g} s ({_TIMEOUT}), but the reset "
             f"may take {least} s, so both hosts may run the service",
             f"set {_TIMEOUT} to at least {least}s, and orchestrate",
@@ -306,7 +306,7 @@ def in_the_way(properties, has_device):
     has_device
         Whether pillar has a quorum device.
 
-    Returns a list of lines.
+    Returns a list of findings.
 
     Source: ``sbd(8)``.
     """
@@ -315,7 +315,7 @@ def in_the_way(properties, has_device):
     disks = watched()
     if not disks and not has_device and not timeout(properties):
         return [
-            Advised(
+            cmha_sbd.unfit(
                 "SBD is enabled on this host with neither a disk nor a quorum device, so SBD would reset "
                 "this host as soon as the peer is lost",
                 "add one of the two, or see docs/fencing.md, Stop using SBD",
@@ -323,7 +323,7 @@ def in_the_way(properties, has_device):
         ]
     if disks and not any(map(_head, disks)):
         return [
-            Advised(
+            cmha_sbd.unfit(
                 f"SBD is enabled on this host, but {' and '.join(disks)} is missing or not prepared for "
                 "SBD, so Corosync can't start",
                 "fix the disk, or turn SBD off: systemctl disable sbd",

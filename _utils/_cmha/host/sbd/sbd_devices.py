@@ -16,17 +16,15 @@ from _cmha.host.system import cmha_services
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
-from _cmha.util import advised
-from _cmha.util.advised import Advised
 
 _POWER_TIMEOUT = 20  # seconds, of fence-agents
 
-_NOT_BY_QUORUM = Advised(
+_NOT_BY_QUORUM = fencing_sbd.unfit(
     "Pacemaker expects the watchdog to reset a host that is cut off (stonith-watchdog-timeout), but SBD "
     "keeps this host running as long as its disk answers, so both hosts would run the service",
     "use fence devices, and set pacemaker: {properties: {stonith-watchdog-timeout: 0}}",
 )
-_DOES_NOT_RUN = Advised(
+_DOES_NOT_RUN = fencing_sbd.unfit(
     "SBD doesn't run on this host, so the host would ignore a reset request on the SBD disk, and both hosts "
     "would run the service",
     "see docs/fencing.md, SBD, for how to start SBD with Corosync",
@@ -70,7 +68,7 @@ def unwatched(agent, params):
     params
         The device's parameters.
 
-    Returns a line, or ``None``; that, too, where the agent is another one.
+    Returns a finding, or ``None``; that, too, where the agent is another one.
 
     Source: ``sbd(8)``; ``fence_sbd(8)``.
     """
@@ -79,7 +77,7 @@ def unwatched(agent, params):
     others = _others(named, watched)
     if not others:
         return None
-    return Advised(
+    return fencing_sbd.unfit(
         f"the device writes to {' and '.join(others)}, but SBD on this host watches "
         f"{' and '.join(watched) or 'no disk'} (SBD_DEVICE), so the host would keep running when fenced",
         "name the same disks for the device and for SBD",
@@ -98,7 +96,7 @@ def too_slow(agent, params, time):
     time
         Milliseconds that Pacemaker gives it, see ``fence_agents.time_for``.
 
-    Returns a line, or ``None``; that, too, where the agent is another one, or the disk doesn't say.
+    Returns a finding, or ``None``; that, too, where the agent is another one, or the disk doesn't say.
 
     Source: ``sbd(8)``, "dump"; ``fence_sbd(8)``.
     """
@@ -108,7 +106,7 @@ def too_slow(agent, params, time):
     waits = max((_msgwait(disk) for disk in disks), default=0)
     if waits * 1000 < time:
         return _gives_up(agent, params, waits)
-    return Advised(
+    return fencing_sbd.unfit(
         f"SBD gives a host {waits} s to reset (msgwait of {', '.join(disks)}), but Pacemaker gives up after "
         f"{time / 1000:g} s, so no host could be fenced",
         f"set pcmk_reboot_timeout: {2 * waits}s",
@@ -123,7 +121,7 @@ def _gives_up(agent, params, waits):
     is_disabled = cib_values.is_true(str(params.get("disable_timeout", True)))
     if is_disabled and "disable_timeout" in (crm_agents.parameters(agent) or ()):
         return None
-    return Advised(
+    return fencing_sbd.unfit(
         f"SBD gives a host {waits} s to reset (msgwait), but fence_sbd gives up after {limit:g} s, so no "
         "host could be fenced",
         f"set power_timeout: {waits + fencing_sbd.MORE}",
@@ -142,7 +140,7 @@ def left_behind(xml, wanted, pacemaker):
     pacemaker
         What pillar declares, see ``cib_declared.check_whole``. Its own devices get its disks.
 
-    Returns a list of lines.
+    Returns a list of findings.
     """
     by_watchdog = cmha_sbd.timeout(pacemaker.get("properties", {}))
     if not wanted and (not by_watchdog or cmha_sbd.watched()):
@@ -153,7 +151,7 @@ def left_behind(xml, wanted, pacemaker):
         *pacemaker.get("absent", {}).get("primitives", ()),
     ]
     return [
-        Advised(
+        fencing_sbd.unfit(
             f"{name} fences through a disk that SBD would no longer watch, so a host would keep running "
             "when fenced",
             f"remove the device with pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair",
@@ -173,7 +171,7 @@ def foreseen(xml, wanted, pacemaker, node):
     node
         This host's name in the cluster.
 
-    Returns a list of lines.
+    Returns a list of findings.
     """
     if not (wanted["disks"] if wanted else cmha_sbd.watched()):
         is_counted_on = not wanted and cmha_sbd.timeout(pacemaker.get("properties", {}))
@@ -188,7 +186,7 @@ def foreseen(xml, wanted, pacemaker, node):
         return [_NOT_BY_QUORUM]
     if on_disks and not starts:
         return [
-            Advised(
+            fencing_sbd.unfit(
                 "SBD doesn't start with Corosync on this host, so the host would ignore a reset request on "
                 "the SBD disk, and both hosts would run the service",
                 "run systemctl enable sbd",
@@ -196,7 +194,7 @@ def foreseen(xml, wanted, pacemaker, node):
         ]
     slot = cmha_sbd.slot(wanted)
     found = {name: _for_another_name(params, node, slot) for name, _, params in on_disks}
-    return [advised.prefix(f"{name}: ", why) for name, why in found.items() if why]
+    return [why.preceded_by(f"{name}: ") for name, why in found.items() if why]
 
 
 def _as_declared(xml, pacemaker):
@@ -218,7 +216,7 @@ def missing(xml):
     xml
         The CIB as text.
 
-    Returns a list of lines.
+    Returns a list of findings.
 
     Source: ``sbd(8)``.
     """
@@ -230,7 +228,7 @@ def missing(xml):
     if not on_disks and cib_fencing.has_watchdog(xml):
         return list(filter(None, [cmha_sbd.why_not_found(crm.node())]))
     found = {name: misses(agent, params) for name, agent, params in on_disks}
-    return [advised.prefix(f"{name}: ", why) for name, why in found.items() if why]
+    return [why.preceded_by(f"{name}: ") for name, why in found.items() if why]
 
 
 def _is_left_to_the_watchdog(xml, on_disks):
@@ -271,7 +269,7 @@ def _unread(agent, params):
     is_heard = len(_others(read, named)) < len(read)
     if is_heard or not read:
         return None
-    return Advised(
+    return fencing_sbd.unfit(
         f"the device writes to {' and '.join(named) or 'no disk'}, but SBD on this host still reads "
         f"{' and '.join(read)} until it restarts, so the host would keep running when fenced",
         _restart(),
@@ -305,7 +303,7 @@ def _for_another_name(params, node, slot):
     plug = _plug(params, node)
     if not plug or plug.lower() == slot.lower():
         return None
-    return Advised(
+    return fencing_sbd.unfit(
         f"the device writes to the slot {plug} of SBD's disk, but this host reads the slot {slot} (uname "
         "-n, or SBD_OPTS), and would keep running when fenced",
         f"put -n {plug} into SBD_OPTS, or set plug: {slot} on the device",
@@ -317,7 +315,7 @@ def _for_a_name_since_the_start(params, node):
     taken = plug and cmha_sbd.slot_taken()
     if not taken or plug.lower() == taken.lower():
         return None
-    return Advised(
+    return fencing_sbd.unfit(
         f"the device writes to the slot {plug} of SBD's disk, but this host still reads the slot {taken} "
         f"until SBD restarts, and would keep running when fenced",
         _restart(),

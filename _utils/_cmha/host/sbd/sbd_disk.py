@@ -8,10 +8,9 @@ import stat
 
 from salt.exceptions import CommandExecutionError
 
-from _cmha.checks import lines_without_code
 from _cmha.fencing import sbd
 from _cmha.host.system import cmha_bounded
-from _cmha.util.advised import Advised
+from _cmha.util.findings import Finding
 
 # All that SBD writes lies in this, and so does what tells that a disk holds something: a table of
 # partitions, a file system, a volume of LVM
@@ -60,7 +59,7 @@ def is_empty(disk):
 
 def unfit(disk, wanted):
     """
-    Why SBD couldn't use a disk on this host, a line; ``None`` where it can, or could when that is prepared.
+    Why SBD couldn't use a disk on this host; ``None`` where it can, or could when that is prepared.
 
     disk
         See ``head``.
@@ -71,14 +70,14 @@ def unfit(disk, wanted):
     try:
         there = head(disk)
         if there is None and not is_empty(disk):
-            return Advised(
+            return sbd.unfit(
                 f"{disk} has data on it, and isn't prepared for SBD",
                 f"if the data is no longer needed, run {' '.join(_create(disk, watchdog, sync_timeout))}",
             )
     except CommandExecutionError as error:
-        return lines_without_code.find_advice(str(error))
+        return sbd.unfit(str(error))
     if there and watchdog not in (None, there["watchdog"]):
-        return Advised(
+        return sbd.unfit(
             f"SBD uses the watchdog timeout that is stored on {disk}, {there['watchdog']} s, but pillar's "
             f"SBD_WATCHDOG_TIMEOUT is {watchdog}",
             "remove that key, or stop the cluster on both hosts and "
@@ -87,7 +86,9 @@ def unfit(disk, wanted):
     return too_quick(disk, there, sync_timeout, watchdog) if sync_timeout else None
 
 
-def too_quick(disk: str, there: "dict | None", sync_timeout: int, watchdog=None) -> "str | None":
+def too_quick(
+    disk: str, there: "dict | None", sync_timeout: int, watchdog=None
+) -> "Finding | None":
     """Why the times in a disk's ``head`` don't suit a quorum device. ``watchdog`` is pillar's."""
     if not there:
         return None
@@ -105,7 +106,7 @@ def too_quick(disk: str, there: "dict | None", sync_timeout: int, watchdog=None)
     else:
         return None
     command = " ".join(_create(disk, watchdog, sync_timeout))
-    return Advised(
+    return sbd.unfit(
         fault, f"run {command} while SBD is stopped; see docs/fencing.md, Change a disk's times"
     )
 

@@ -12,10 +12,10 @@ import re
 import stat
 from pathlib import Path
 
-from _cmha.fencing.sbd import SOFTDOG
+from _cmha.fencing.sbd import SOFTDOG, unfit
 from _cmha.host.system import cmha_bounded
 from _cmha.util import processes
-from _cmha.util.advised import Advised
+from _cmha.util.findings import Finding
 
 _CLASS, _DEV, _PROC = "/sys/class/watchdog", "/dev", "/proc"
 _SOFTDOG_IDENTITY = "Software Watchdog"
@@ -27,12 +27,12 @@ _SYSTEMD_HOLDS = (
 _ONLY_LOGS = re.compile(r"^options\s+softdog\s.*\bsoft_noboot=[1-9]", re.MULTILINE)
 
 
-def why_unfit(device: str) -> str | None:
+def why_unfit(device: str) -> Finding | None:
     """``device`` is pillar's ``SBD_WATCHDOG_DEV``."""
     if device == SOFTDOG:
         return _why_no_softdog()
     if os.path.realpath(SOFTDOG) in _list_names(device):
-        return Advised(
+        return unfit(
             f"{device} is only the softdog that cmha has loaded, so SBD wouldn't start after the next boot",
             "load the driver of a hardware watchdog and name its device, or remove "
             "fencing:sbd:SBD_WATCHDOG_DEV",
@@ -41,40 +41,40 @@ def why_unfit(device: str) -> str | None:
         return _why_taken(device, device)
     if _is_loaded_by_unit():
         return None
-    return Advised(
+    return unfit(
         f"SBD needs a watchdog, and {device} is missing or isn't a watchdog device",
         "load the watchdog's driver, or remove fencing:sbd:SBD_WATCHDOG_DEV to use softdog",
     )
 
 
-def load(device: str) -> str | None:
+def load(device: str) -> Finding | None:
     """Returns why that has failed. Only a real load shows that the kernel takes softdog."""
     if device != SOFTDOG or _find_softdog():
         return None
     cmha_bounded.run(["modprobe", "softdog"])
     if _find_softdog():
         return None
-    return Advised(
+    return unfit(
         f"SBD needs a watchdog, but after modprobe softdog, {_CLASS} doesn't list softdog",
         f"check the kernel's log and /etc/modprobe.d, {_NAME_ANOTHER}",
     )
 
 
-def _why_no_softdog() -> str | None:
+def _why_no_softdog() -> Finding | None:
     if _ONLY_LOGS.search(cmha_bounded.run(["modprobe", "--showconfig"])["stdout"]):
-        return Advised(
+        return unfit(
             "softdog has the option soft_noboot, so it would reset no host",
             f"remove that option from /etc/modprobe.d and reload softdog, {_NAME_ANOTHER}",
         )
     if device := _find_softdog():
         return _why_taken(device, "softdog")
     if cmha_bounded.run(["modprobe", "--dry-run", "softdog"])["retcode"] != 0:
-        return Advised(
+        return unfit(
             "SBD needs a watchdog, but this host can't load the kernel module softdog",
             f"install the modules of the running kernel, {_NAME_ANOTHER}",
         )
     if not glob.glob(f"{_CLASS}/*") and _systemd_wants_one():
-        return Advised("systemd would take softdog, the only watchdog, from SBD", _SYSTEMD_HOLDS)
+        return unfit("systemd would take softdog, the only watchdog, from SBD", _SYSTEMD_HOLDS)
     return None
 
 
@@ -86,7 +86,7 @@ def _find_softdog() -> str | None:
     return None
 
 
-def _why_taken(device: str, called: str) -> str | None:
+def _why_taken(device: str, called: str) -> Finding | None:
     """A watchdog has one user at a time."""
     holder = _find_holder(os.path.realpath(device))
     if holder in (None, "sbd"):
@@ -94,7 +94,7 @@ def _why_taken(device: str, called: str) -> str | None:
     advice = (
         _SYSTEMD_HOLDS if holder == "systemd" else f"stop and disable {holder}, {_NAME_ANOTHER}"
     )
-    return Advised(f"{holder} holds the watchdog {called}, so SBD couldn't start", advice)
+    return unfit(f"{holder} holds the watchdog {called}, so SBD couldn't start", advice)
 
 
 def _find_holder(device: str) -> str | None:

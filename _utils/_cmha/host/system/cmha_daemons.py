@@ -18,6 +18,7 @@ from salt.exceptions import CommandExecutionError
 from _cmha.host.dunders import __grains__, __opts__, __salt__
 from _cmha.host.system import cmha_bounded
 from _cmha.util import package_lists
+from _cmha.util.host_fault import HostFaultError
 from _cmha.util.processes import cluster_pids, read_stat
 
 # Whom invoke-rc.d(8) asks whether a package may start its daemon, and where somebody else's is meanwhile.
@@ -263,7 +264,7 @@ def stop(name, seconds=180):
     """
     if not salt.utils.systemd.booted():
         if __salt__["service.status"](name) and not __salt__["service.stop"](name):
-            raise CommandExecutionError(f"{name} failed to stop on {__grains__['id']}; see its log")
+            raise HostFaultError(f"{name} failed to stop on {__grains__['id']}", "see its log")
         return True
     if _has_ended(name):
         return True
@@ -271,9 +272,9 @@ def stop(name, seconds=180):
     end = time.monotonic() + seconds
     while not _has_ended(name):
         if time.monotonic() > end:
-            raise CommandExecutionError(
-                f"{__grains__['id']}: {name} was told to stop {seconds:g} s ago and is still running; "
-                f"run systemctl status {name} on that host to see what it is waiting for, as it may yet stop"
+            raise HostFaultError(
+                f"{__grains__['id']}: {name} was told to stop {seconds:g} s ago and is still running",
+                f"run systemctl status {name} on that host to see what it is waiting for, as it may yet stop",
             )
         time.sleep(0.2)
     return True

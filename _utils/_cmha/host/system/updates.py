@@ -17,6 +17,7 @@ from typing import Any
 from salt.exceptions import CommandExecutionError
 
 from _cmha.host.system import cmha_bounded, uptime
+from _cmha.util.host_fault import HostFaultError
 
 Salt = Mapping[str, Callable[..., Any]]
 Versions = dict[str, str]
@@ -41,8 +42,8 @@ def refresh(salt: Salt, family: str) -> None:
         refreshed = salt["pkg.refresh_db"](**strict)
     # after that failure, Salt's module for dnf would list no updates, and raise nothing
     if refreshed is False:
-        raise CommandExecutionError(
-            "a repository can't be read; run yum check-update on that host to see why"
+        raise HostFaultError(
+            "a repository can't be read", "run yum check-update on that host to see why"
         )
 
 
