@@ -4,6 +4,7 @@ The end of a pair: its service goes on without a cluster.
 
 from _cmha.actions import proof
 from _cmha.actions.pair import Pair, in_our_maintenance, refusal
+from _cmha.checks import service_state
 from _cmha.checks import status_service as cmha_service
 from _cmha.master.client import HostError
 from _cmha.util.findings import ERROR, Finding
@@ -49,8 +50,8 @@ class _Clean(Pair):
                     'for good, see "If a host is dead" in docs/one-server.md',
                 )
             active = self.active_node(report) if states == {"online"} else None
-            seen = report["service"]["seen"]
-            if active and seen != [active]:
+            seen = service_state.of_report(report).seen
+            if active and seen != (active,):
                 raise refusal(
                     "service-misplaced",
                     f"Pacemaker lists {self.resource} as started on {active}, but it runs on "

@@ -6,6 +6,7 @@ import contextlib
 from typing import Any
 
 from _cmha.actions.pair import Pair
+from _cmha.checks import service_state
 from _cmha.master.client import HostError, Interrupted
 
 Outcome = dict[str, Any]
@@ -37,6 +38,7 @@ class Drilling(Pair):
         """The nodes whose hosts have the service's process. ``None`` if only a silent host may have it."""
         with contextlib.suppress(HostError):  # after Ctrl-C, the drill's own error counts more
             report = self.health()
-            if report["service"]["seen"] or not report["silent"]:
-                return list(report["service"]["seen"])
+            seen = service_state.of_report(report).seen
+            if seen or not report["silent"]:
+                return list(seen)
         return None

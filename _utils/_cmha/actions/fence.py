@@ -9,7 +9,7 @@ from _cmha.actions import paused_pair, proof, recording
 from _cmha.actions.drill_verdict import Drilling
 from _cmha.actions.joining import Joining
 from _cmha.actions.pair import not_online, refusal
-from _cmha.checks import host_findings, next_start, standby, start_times
+from _cmha.checks import host_findings, next_start, service_state, standby, start_times
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks.host_state import SILENT
@@ -232,7 +232,7 @@ class _Fence(Drilling):
 
     def _run(self, report, host, confirm):
         name, peer, done = self._begun(report, host)
-        where = report["service"]["nodes"]
+        where = service_state.of_report(report).listed
         runs_here = name in where
         try:
             self._refuse(report, name, peer, runs_here)
@@ -263,7 +263,7 @@ class _Fence(Drilling):
 
     def _warn_beforehand(self, report: dict, name: str) -> dict:
         host = self.host_of[name]
-        if name in report["service"]["nodes"]:
+        if name in service_state.of_report(report).listed:
             self.warn_of_next_start(report, self.peer_of(name))
         self.warn_of(*next_start.warn_of_fencing(report))
         if host == own_host.find(self.master.opts, self.pair):

@@ -6,7 +6,7 @@ from typing import Any
 
 from _cmha.actions import key_sharing, start
 from _cmha.actions.pair import Pair, refusal
-from _cmha.checks import joiners, status_fencing, status_service, takeover
+from _cmha.checks import joiners, service_state, status_fencing, status_service, takeover
 from _cmha.master.client import HostError
 from _cmha.pacemaker import feature_sets
 from _cmha.reports import server_version
@@ -49,7 +49,7 @@ class Joining:
         # either member foresees that, and the peer's minion may be silent
         asked = [each for each in (peer, name) if report["nodes"][each] == "online"]
         is_there = report["nodes"][peer] in ("online", "silent")
-        if report["service"]["nodes"] != [peer] or not is_there or not asked:
+        if service_state.of_report(report).active != peer or not is_there or not asked:
             return None
         host = self._action.host_of[asked[0]]
         then = self._action.master.need(
@@ -72,7 +72,7 @@ class Joining:
     def refuse(self, report: Report, name: str, peer: str, service: str) -> None:
         host, peer_host = self._action.host_of[name], self._action.host_of[peer]
         # Pacemaker still lists what ran there when it left in order
-        elsewhere = [node for node in report["service"]["nodes"] if node != name]
+        elsewhere = [node for node in service_state.of_report(report).listed if node != name]
         if report["nodes"][name] != "stopped":
             return
         self._refuse_if_being_fenced(report, name)

@@ -4,7 +4,7 @@ A host leaves its cluster in order, for patches, a repair or a boot; ``cmha_rejo
 
 from _cmha.actions import clients, proof
 from _cmha.actions.pair import Pair, in_maintenance, not_online, refusal
-from _cmha.checks import next_start
+from _cmha.checks import next_start, service_state
 from _cmha.master.client import HostError
 from _cmha.pacemaker import feature_sets as pacemaker_versions
 from _cmha.util.findings import ERROR, Finding, join
@@ -89,7 +89,7 @@ class _Leave(Pair):
 
     def _see_that_it_is_out(self, report, host, confirm):
         """Something may be left, as Corosync after a leave that was interrupted."""
-        if self.name_of[host] in report["service"]["seen"]:
+        if self.name_of[host] in service_state.of_report(report).seen:
             raise refusal(
                 "service-outside-cluster",
                 f"{self.resource} runs on {host}, outside the cluster",
@@ -128,7 +128,7 @@ class _Leave(Pair):
         elif report["nodes"][peer] != "online":
             state = report["nodes"][peer]
             yield not_online(f"the active node {peer} is {state}", state, host)
-        elif peer not in report["service"]["seen"]:
+        elif peer not in service_state.of_report(report).seen:
             yield Finding(
                 "service-dead",
                 ERROR,
@@ -141,7 +141,7 @@ class _Leave(Pair):
     def _doubts(self, report, peer):
         """Why the service may need the host that leaves."""
         host = self.host_of[peer]
-        if report["service"]["answers"].get(peer) is False:
+        if peer in service_state.of_report(report).mute:
             yield Finding(
                 "service-not-answering",
                 ERROR,

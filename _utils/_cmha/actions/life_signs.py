@@ -6,6 +6,7 @@ from typing import Any
 
 from _cmha.actions import clients
 from _cmha.actions.pair import AGENT_PORT, Pair, refusal
+from _cmha.checks import service_state
 from _cmha.cloudera import client_check
 from _cmha.master import own_host
 
@@ -23,7 +24,7 @@ def find(action: Pair, report: Report, node: str, is_thorough: bool) -> str | No
         return str(why.text)
     if action.takes_connections(host):
         return f"its port {port} accepts connections"
-    if not report["service"]["seen"] and are_clients_served(action.pair):
+    if not service_state.of_report(report).seen and are_clients_served(action.pair):
         return f"the service answers at {clients.address_of(action.pair)}"
     if not is_thorough or peer_host in report["silent"]:
         return None

@@ -7,6 +7,7 @@ from typing import Any
 
 from _cmha.actions import orchestration_notes, step_findings
 from _cmha.actions.pair import Pair
+from _cmha.checks import service_state
 from _cmha.master import progress
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_simulate
@@ -29,7 +30,7 @@ def list_doubts(action: Pair, plan: dict[str, Any]) -> list[Finding]:
     moves = any(
         (each["what"], each["action"]) == (action.resource, "Move") for each in plan["effects"]
     )
-    where = report["service"]["nodes"]
+    where = service_state.of_report(report).listed
     nodes = [node for node in action.host_of if (node in where) != moves]
     of_api = action.managed.look_before_stop(report) if action.managed.is_on else []
     return [*of_api, *action.list_doubts(report, *nodes)]
@@ -72,7 +73,7 @@ def _find_stopping(opts: dict[str, Any], site: str, pair: dict[str, Any]) -> Pai
 
 def _with_hosts(action: Pair, ret: Return) -> Return:
     report = action.health()
-    for node in report["service"]["nodes"][:1]:
+    for node in service_state.of_report(report).listed[:1]:
         action.managed.follow(node, report["silent"])
     for each in action.managed.summary().get("managed_hosts", ()):
         if each["missing"]:

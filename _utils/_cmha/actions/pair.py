@@ -6,7 +6,16 @@ import contextlib
 import logging
 
 from _cmha.actions import managed_hosts, recording, role_notes, second_look
-from _cmha.checks import awaited, failed_start, gate, next_start, site_server, standby, stop_by_hand
+from _cmha.checks import (
+    awaited,
+    failed_start,
+    gate,
+    next_start,
+    service_state,
+    site_server,
+    standby,
+    stop_by_hand,
+)
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
@@ -333,7 +342,7 @@ class Pair:
     def list_doubts(self, report: dict, *nodes: str) -> list[Finding]:
         """Status's warnings on a stop, and on a start on these nodes; also those of the site's other pair."""
         doubts = next_start.list_doubts(report, *(self.host_of[node] for node in nodes))
-        if set(nodes) - set(report["service"]["nodes"]):
+        if set(nodes) - set(service_state.of_report(report).listed):
             for agents in self.pair.get("agents", ()):
                 doubts += self._list_doubts_of_agents(agents, report)
         return doubts
@@ -415,7 +424,7 @@ class Pair:
         """For an action that needs Pacemaker to manage the service."""
         self.refuse_if_paused(report)
         self.refuse_if_stopped_by_hand(report)
-        where = report["service"]["nodes"]
+        where = service_state.of_report(report).listed
         if len(where) != 1:
             raise HostError.of(report["findings"][0], lead="refused: ")
         if where[0] not in self.host_of:
@@ -463,7 +472,7 @@ class Pair:
 
     def _why_unfit_there(self, report, node):
         why = standby.why_not_started(report, self.host_of[node])
-        is_active = node in report["service"]["nodes"]
+        is_active = node in service_state.of_report(report).listed
         return why if is_active else list(map(cmha_outlook.as_standby, why))
 
     def refuse_unless_forced(self, doubts, lead):
@@ -579,7 +588,7 @@ def _why_not_ready(report, resource, target, host):
     if report["maintenance"] != "off":
         yield in_maintenance("the cluster is in maintenance mode", report)
     # where the service runs, a failure is over
-    for each in report["failures"] if target not in report["service"]["nodes"] else ():
+    for each in report["failures"] if target not in service_state.of_report(report).listed else ():
         if (each["resource"], each["node"]) == (resource, target):
             yield Finding(
                 "resource-failed",

@@ -112,7 +112,7 @@ class _Pause(PlannedWork):
         if report["maintenance"] == "somebody":
             line = "convert the maintenance mode that was set by hand into a pause"
         if stop:
-            running = [self.host_of[node] for node in report["service"]["seen"]]
+            running = [self.host_of[node] for node in service_state.of_report(report).seen]
             self.steps += self.warn_of(*standby.warn_of_last_start(report, running))
             # at the resume, the other host gets it if the start fails
             self.steps += self.warn_of_next_start(report, *self.host_of) if running else []
@@ -149,8 +149,8 @@ class _Pause(PlannedWork):
         if report["maintenance"] == "cmha":
             faults.append(outlook.MAINTENANCE["cmha"])
         if stop:
-            service = report["service"]
-            where = {*service["nodes"], *service["seen"], *service.get("left", ())}
+            state = service_state.of_report(report)
+            where = {*state.listed, *state.occupied}
             faults += [why for each, why in report["silent"].items() if self.name_of[each] in where]
         if faults:
             raise HostError.of(*faults, lead="refused: ")
@@ -159,8 +159,8 @@ class _Pause(PlannedWork):
         """A repeated pause may begin a rollback, after which the versions are those of the mark again."""
         if not find_change(self, report, host).is_new_version:
             return
-        service = report["service"]
-        if any(service["answers"].get(node) is False for node in service["seen"]):
+        state = service_state.of_report(report)
+        if any(node in state.mute for node in state.seen):
             text = (
                 f"this stops the first start of {self.resource}, which may be upgrading the "
                 "database; the database may then need a restore"
@@ -204,8 +204,8 @@ class _Pause(PlannedWork):
         """A start that was under way may have come after the stop on its host."""
         stop_service(self, hosts)
         report = self.health()
-        state = service_state.read(report["service"])
-        nodes = {*report["service"]["seen"], *report["service"].get("left", ())}
+        state = service_state.of_report(report)
+        nodes = set(state.occupied)
         nodes.update(state.nodes if state.phase is Phase.STARTING else ())
         if nodes:
             text = f"{self.resource} has started again on {' and '.join(sorted(nodes))}"

@@ -56,7 +56,7 @@ class PlannedWork(Stepwise):
         self._past[line] += f": {result}"
 
     def note_state(self, report: Report) -> None:
-        self.state = service_state.read(report["service"])
+        self.state = service_state.of_report(report)
 
 
 def find_change(action: Stepwise, report: Report, host: str) -> package_change.Change:
@@ -73,8 +73,8 @@ def find_change(action: Stepwise, report: Report, host: str) -> package_change.C
 
 def list_last_nodes(report: Report) -> list[str]:
     """Where the service is, or was last; the best guess first."""
-    service = report["service"]
-    return [*service["nodes"], *service["seen"], *last_served.find_latest(report)]
+    state = service_state.of_report(report)
+    return [*state.listed, *state.seen, *last_served.find_latest(report)]
 
 
 def stop_service(action: Stepwise, hosts: list[str]) -> None:

@@ -10,7 +10,7 @@ from typing import Any
 
 from _cmha.actions import clients, recording
 from _cmha.actions.pair import Pair
-from _cmha.checks import outlook
+from _cmha.checks import outlook, service_state
 from _cmha.checks.clients import find_refused
 from _cmha.master import progress
 from _cmha.master.client import HostError, Interrupted
@@ -58,8 +58,8 @@ def describe(action: Pair, before: Report, verb: str = "verify") -> str:
 
 
 def _origin(action: Pair, before: Report) -> str | None:
-    where = before["service"]["nodes"]
-    return where[0] if len(where) == 1 and where[0] in action.host_of else None
+    active = service_state.of_report(before).active
+    return active if active in action.host_of else None
 
 
 def _roles_before(action: Pair, before: Report) -> list[str]:
@@ -77,7 +77,7 @@ class Proof:
         self.report = before
         self.lines: list[str] = []
         self.moves: list[Move] = []
-        is_mute = before["service"]["answers"].get(self._origin) is False
+        is_mute = self._origin in service_state.of_report(before).mute
         self.clients = clients.Watch(action, self._origin, self._silent, is_mute)
 
     def wait(self, hosts: list[str]) -> str:
@@ -197,10 +197,9 @@ class Proof:
         """The target has taken the move back by itself, and hasn't waited for the old host to serve."""
         action, origin = self._action, str(self._origin)
         host = action.host_of[origin]
-        served = self.report["service"]["answers"].get(origin) or self._roles
+        served = origin in service_state.of_report(self.report).answering or self._roles
         try:
-            service = action.health()["service"] if served else None
-            if not service or service["nodes"] != [origin]:
+            if not served or service_state.of_report(action.health()).active != origin:
                 return ""
             with action.master.printed(
                 f"{action.site} {action.pair['pair']}: move back to {origin}"
@@ -235,10 +234,9 @@ class Proof:
             raise HostError.of(missing, *down) from None
 
     def _need_once(self, node: str) -> None:
-        report, service = self.report, self.report["service"]
+        report, state = self.report, service_state.of_report(self.report)
         codes = {each.code for each in report["findings"]}
-        is_here = service["nodes"] == service["seen"] == [node]
-        if not is_here or service["answers"].get(node) is False or codes.intersection(_ELSEWHERE):
+        if not state.is_only_on(node) or node in state.mute or codes.intersection(_ELSEWHERE):
             raise self._not_proven(report, node)
         doubts = [why for host, why in report["silent"].items() if host not in self._silent]
         doubts += [
@@ -255,7 +253,7 @@ class Proof:
 
     def _not_proven(self, report: Report, node: str | None) -> HostError:
         """In the words of status, where that has any."""
-        where = " and ".join(report["service"]["nodes"]) or "no host"
+        where = " and ".join(service_state.of_report(report).listed) or "no host"
         resource = self._action.resource
         text = f"{resource} should run on {node or 'one host'}, but Pacemaker reports it on {where}"
         causes = [each for each in report["findings"] if each.severity == ERROR]

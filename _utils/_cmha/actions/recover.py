@@ -18,7 +18,7 @@ from _cmha.actions import (
 from _cmha.actions.pair import refusal
 from _cmha.actions.recover_pair import Opts, Recovering
 from _cmha.actions.stepwise import Outcome, Report
-from _cmha.checks import recovery, status_service
+from _cmha.checks import recovery, service_state, status_service
 from _cmha.checks.recovery import Kind, Plan, State, Step
 from _cmha.master import lock
 from _cmha.master.client import HostError, Interrupted
@@ -153,12 +153,12 @@ class _Recover(Recovering):
         is_new = is_young or not self._was_served
         if not confirm and any(each.kind in _STOPS for each in self.plan.steps):
             self._warn_of_commands()
-        elif self.seen.is_served and len(service["nodes"]) == 1:
+        elif self.seen.is_served and (active := service_state.read(service).active):
             if confirm and is_new:
-                self._hadoop.follow(service["nodes"][0], gone)
+                self._hadoop.follow(active, gone)
             else:
                 is_idle = not (is_new or self.taken or self.report["findings"])
-                self._hadoop.count(service["nodes"][0], gone, only_if_missing=is_idle)
+                self._hadoop.count(active, gone, only_if_missing=is_idle)
 
     def _warn_of_commands(self) -> None:
         self._api_warnings += self.warn_of(*self._hadoop.look_before_stop(self.report))

@@ -11,7 +11,7 @@ from _cmha.actions import clients, key_sharing, paused_pair, proof, recording, r
 from _cmha.actions.joining import Joining
 from _cmha.actions.pair import refusal
 from _cmha.actions.recover_pair import Recovering
-from _cmha.checks import recovery
+from _cmha.checks import recovery, service_state
 from _cmha.checks.recovery import Kind, Step
 from _cmha.checks.situation import Situation
 from _cmha.master.client import HostError, Interrupted
@@ -96,7 +96,7 @@ def _fence(action: Recovering, step: Step) -> Taken:
 def _join(action: Recovering, step: Step) -> Taken:
     node, host, peer = step.node, action.host_of[step.node], action.peer_of(step.node)
     report, joining = action.report, Joining(action)
-    service = "running" if node in report["service"]["seen"] else "stopped"
+    service = "running" if node in service_state.of_report(report).seen else "stopped"
     joining.refuse(report, node, peer, service)
     left = joining.drawn_back(report, node)
     if why := _why_it_would_move(action, step, left) or _why_its_patch_keeps_it(action, node):
@@ -171,7 +171,8 @@ def _after_failed_move(action: Recovering, before: Situation, node: str, error: 
     origin = action.peer_of(node)
     action.look()
     service, seen = action.report["service"], action.seen
-    if service["nodes"] == [node]:
+    active = service_state.read(service).active
+    if active == node:
         serves_a_role = bool(service.get("roles", {}).get(node)) and not seen.service.is_shut_in
         # the move may have worked, and only its answer be lost
         is_well = seen.is_whole or "service-in-transition" in seen.codes
@@ -179,7 +180,7 @@ def _after_failed_move(action: Recovering, before: Situation, node: str, error: 
             raise error.retold(f"{action.resource} has moved to {node}, but {error}") from None
         action.move(node, origin, [])
         action.note_failure(node, error.findings)
-    elif service["nodes"] != [origin]:
+    elif active != origin:
         raise error
     action.hold(node, f"the move didn't help, and {action.resource} is on {origin} again: {error}")
 

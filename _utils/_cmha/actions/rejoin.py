@@ -10,7 +10,7 @@ from _cmha.actions import start as cmha_start
 from _cmha.actions.joining import Joining
 from _cmha.actions.pair import Pair
 from _cmha.checks import outlook as cmha_outlook
-from _cmha.checks import standby
+from _cmha.checks import service_state, standby
 from _cmha.checks import status_fencing as cmha_fenced
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_mon
@@ -136,13 +136,13 @@ class Rejoin(Pair):
     def _nothing(self, report, name):
         state = report["nodes"][name]
         why = _why_it_takes_nothing_over(report) if state != "online" else []
-        if state == "online" and not report["service"]["nodes"]:
+        if state == "online" and not service_state.of_report(report).listed:
             why = [f"but {self.resource} runs on no host, see salt-run cmha.status"]
         why = why or self._why_unfit(report, name)
         return join([f"nothing to do: {name} is in the cluster ({state})", *why])
 
     def _why_unfit(self, report, name):
-        is_active = name in report["service"]["seen"]
+        is_active = name in service_state.of_report(report).seen
         why = [] if is_active else standby.why_unfit(report, self.host_of[name])
         return [f"{self.resource} would not work on {name}: {join(why)}"] if why else []
 
@@ -200,7 +200,7 @@ class Rejoin(Pair):
             for each in report["failures"]
             if (each["node"], each["resource"]) == (peer, self.resource)
         ]
-        if not failures or report["service"]["nodes"] != [peer]:
+        if not failures or service_state.of_report(report).active != peer:
             return
         host = self.host_of[peer]
         with self.step(f"clean up the failures of {self.resource} on {peer}", [host]):

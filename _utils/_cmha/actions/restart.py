@@ -8,7 +8,7 @@ from typing import Any
 from _cmha.actions import proof
 from _cmha.actions.pair import in_maintenance
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
-from _cmha.checks import next_start, stop_by_hand
+from _cmha.checks import next_start, service_state, stop_by_hand
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_simulate
 from _cmha.util.findings import ERROR, Finding
@@ -53,7 +53,7 @@ class _Restart(Stepwise):
         host = self.host_of[active]
         lead = "refused, nothing was restarted: "
         # it runs elsewhere too, or the cluster can't act
-        is_nowhere = not report["service"]["nodes"]
+        is_nowhere = not service_state.of_report(report).listed
         curable = (*_CURABLE, "service-stopped") if is_nowhere else _CURABLE
         faults = [
             each

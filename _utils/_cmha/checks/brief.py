@@ -113,7 +113,7 @@ def _follows(finding: Finding, pair: Pair, report: Report) -> bool:
 
 
 def _is_stopped_in_pause(report: Report) -> bool:
-    return service_state.read(report["service"]).phase is Phase.STOPPED_IN_PAUSE
+    return service_state.of_report(report).phase is Phase.STOPPED_IN_PAUSE
 
 
 def _is_only_stopped(report: Report, host: str | None) -> bool:
@@ -126,7 +126,7 @@ def _is_only_stopped(report: Report, host: str | None) -> bool:
 def _has_cause(report: Report, host: str) -> bool:
     """Whether a certain fault of that host explains that the service doesn't work there."""
     codes = {each.code for each in standby.why_unfit(report, host)}
-    runs = report["hosts"].get(host, {}).get("node") in report["service"]["seen"]
+    runs = report["hosts"].get(host, {}).get("node") in service_state.of_report(report).seen
     return bool(codes & _AT_RUN_TIME if runs else codes)
 
 

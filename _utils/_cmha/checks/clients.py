@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, Optional
 
+from _cmha.checks import service_state
 from _cmha.cloudera.client_check import Address
 from _cmha.util.findings import ERROR, Finding, lines
 
@@ -71,7 +72,9 @@ def _ports(ports: Sequence[int]) -> str:
 
 def is_worth_asking(report: Mapping[str, Any]) -> bool:
     """Where the pair itself serves nobody, the balancer isn't to blame."""
-    return report["health"] in ("good", "poor") and len(report["service"]["nodes"]) == 1
+    return (
+        report["health"] in ("good", "poor") and service_state.of_report(report).active is not None
+    )
 
 
 def judge(
@@ -82,7 +85,7 @@ def judge(
     seen = {"address": str(Address(**pair["clients"])), "answers": answers, "faults": dict(faults)}
     if answers is not False:
         return {**report, "clients": seen}
-    findings = [find_unserved(pair, report["service"]["nodes"][0], faults, blocked)]
+    findings = [find_unserved(pair, service_state.of_report(report).listed[0], faults, blocked)]
     findings += report["findings"]
     bad = {"health": "bad", "findings": findings, "problems": lines(findings)}
     return {**report, **bad, "clients": {**seen, **({"blocked": list(blocked)} if blocked else {})}}

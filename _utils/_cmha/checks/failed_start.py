@@ -13,7 +13,7 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from _cmha.checks import standby
+from _cmha.checks import service_state, standby
 from _cmha.pacemaker import crm_mon
 from _cmha.util import ages, commands
 from _cmha.util.findings import WARNING, Concern, Finding
@@ -33,7 +33,7 @@ _ACQUITTAL_SECONDS = 3600
 def find(pair: Pair, facts: Facts, report: Report, told: Sequence[Finding]) -> Iterator[Finding]:
     """``told``: the findings so far. They say more of a host that has the service, a crash loop, or a
     failure that Pacemaker still lists."""
-    resource, service = pair["resource"], report["service"]
+    resource, state = pair["resource"], service_state.of_report(report)
     has_loop = {each.host for each in told if each.code == "crash-loop"}
     is_listed = {each["node"] for each in report["failures"] if each["resource"] == resource}
     for node in pair["nodes"]:
@@ -41,7 +41,7 @@ def find(pair: Pair, facts: Facts, report: Report, told: Sequence[Finding]) -> I
         failed = _find_open(facts, host)
         if not failed or _judge(host, failed, facts, report) != COUNTS:
             continue
-        if name in (*service["nodes"], *service["seen"], *is_listed) or host in has_loop:
+        if name in (*state.listed, *state.seen, *is_listed) or host in has_loop:
             continue
         age = ages.span(time.time() - failed["last"])
         text = (

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from _cmha.checks import database_version, gate, standby
+from _cmha.checks import database_version, gate, service_state, standby
 from _cmha.cloudera.packages import Installed
 from _cmha.util.findings import ERROR, Finding
 from _cmha.util.host_facts import Fitness
@@ -33,10 +33,10 @@ def find_in_report(
         host: Installed(seen.get("cloudera", {}), seen.get("unfinished", []))
         for host, seen in report["hosts"].items()
     }
-    service = report["service"]
+    state = service_state.of_report(report)
     # Pacemaker still lists what ran on a node that has left in order
-    listed = [node for node in service["nodes"] if report["nodes"].get(node) != "stopped"]
-    active = [node["id"] for node in pair["nodes"] if node["name"] in (*listed, *service["seen"])]
+    listed = [node for node in state.listed if report["nodes"].get(node) != "stopped"]
+    active = [node["id"] for node in pair["nodes"] if node["name"] in (*listed, *state.seen)]
     of_database = database_version.read(pair, report, last_served)
     return _find_wrong_servers(installed, hosts, active, of_database)
 

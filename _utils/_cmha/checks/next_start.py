@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from _cmha.checks import start_times
+from _cmha.checks import service_state, start_times
 from _cmha.cloudera import java_unproven
 from _cmha.util.findings import ERROR, WARNING, Concern, Finding
 from _cmha.util.host_facts import ClouderaFacts
@@ -21,7 +21,7 @@ def list_doubts(report: Report, *hosts: str) -> list[Finding]:
     that is refused."""
     if not hosts:
         return []
-    known, where = report.get("hosts", {}), report["service"]["nodes"]
+    known, where = report.get("hosts", {}), service_state.of_report(report).listed
     is_move = any(known.get(host, {}).get("node") not in where for host in hosts)
     concerns = [Concern.STOP, Concern.MOVE] if is_move else [Concern.STOP]
     found = select(report, *concerns)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any, NamedTuple
 
+from _cmha.checks import service_state
 from _cmha.cib.pause_mark import Notes
 from _cmha.cloudera import packages
 
@@ -52,7 +53,7 @@ def find(pair: Pair, report: Report, notes: Notes, holder: str, last_served: str
     is_new_version = (
         holder in changed or (is_holder_silent and bool(changed)) or notes["has_changed"]
     )
-    if not report["service"]["answers"].get(holder):
+    if holder not in service_state.of_report(report).answering:
         is_new_version = is_new_version or has_changed_since_start(pair, report, holder)
     why_apply = None
     if changed or is_new_version:

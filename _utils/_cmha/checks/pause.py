@@ -159,9 +159,11 @@ def find_obstacles_to_resume(
 
 
 def _of_the_service(pair: Pair, report: Report) -> Iterator[Finding]:
-    harmless = (*_BEYOND_PACEMAKER, *(() if report["service"]["seen"] else _NOT_RUNNING))
+    harmless = (*_BEYOND_PACEMAKER, *(() if service_state.of_report(report).seen else _NOT_RUNNING))
     # a host that has booted after its crash tells by itself whether it runs the service
-    has_booted = [report["nodes"].get(node) != "silent" for node in report["service"]["lost"]]
+    has_booted = [
+        report["nodes"].get(node) != "silent" for node in service_state.of_report(report).lost
+    ]
     if find_unchecked_hosts(pair, report) or (report["paused"] and all(has_booted)):
         harmless += ("active-node-lost",)
     is_misplaced = any(each.code == "started-by-hand" for each in report["findings"])
@@ -190,15 +192,14 @@ def _find_misplaced(pair: Pair, report: Report, finding: Finding) -> Finding:
 
 def find_unchecked_hosts(pair: Pair, report: Report) -> list[Finding]:
     """The silent hosts that may run the service. While one host runs it, a standby that is down is none."""
-    service, found = report["service"], []
-    unchecked = service_state.read(service).unchecked
+    state, found = service_state.of_report(report), []
     for node in pair["nodes"]:
         why = report["silent"].get(node["id"])
-        is_settled = bool(service["seen"]) or (
-            bool(report["paused"]) and node["name"] not in unchecked
+        is_settled = bool(state.seen) or (
+            bool(report["paused"]) and node["name"] not in state.unchecked
         )
         if why and not (why.code == "host-down" and is_settled):
-            text = f"it is unknown whether {service['resource']} runs on {node['id']}: {why.text}"
+            text = f"it is unknown whether {report['service']['resource']} runs on {node['id']}: {why.text}"
             advice = None if why.code == "host-down" else why.advice
             found.append(Finding("service-state-unknown", ERROR, text, advice, node["id"]))
     return found
@@ -213,7 +214,7 @@ def _of_unfit_hosts(report: Report, passed_over: str | None) -> Iterator[Finding
             if each.code in _OF_A_MOVE:
                 counts = False
             if each.code == "server-down":  # roles that run need none
-                counts = not report["service"]["seen"]
+                counts = not service_state.of_report(report).seen
             if not counts and each.code != "cloudera-version-mismatch":
                 continue
             first = told.setdefault((each.code, each.subject), each)

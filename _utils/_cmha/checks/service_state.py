@@ -6,7 +6,7 @@ report, and whoever tells or decides something about the service reads it here. 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any
 
@@ -39,6 +39,16 @@ class ServiceState:
         Of a first start that has failed: how often, and whether systemd goes on restarting the server.
     unchecked
         In a pause, the nodes on which nobody can tell whether the service runs.
+
+    The rest is the evidence, for a decision that may rest on one witness only. JSON has it beside ``state``.
+
+    listed, lost
+        Where Pacemaker has the service started, be it in a pause or on a dead host; and those of these nodes
+        that it waits to fence.
+    seen, left
+        The nodes whose own host says that the service runs; and that only its roles do.
+    answering, mute
+        The nodes whose HTTP check has passed; and has failed.
     """
 
     phase: Phase
@@ -49,6 +59,26 @@ class ServiceState:
     failures: int = 0
     is_retried: bool = False
     unchecked: tuple[str, ...] = ()
+    listed: tuple[str, ...] = ()
+    lost: tuple[str, ...] = ()
+    seen: tuple[str, ...] = ()
+    left: tuple[str, ...] = ()
+    answering: tuple[str, ...] = ()
+    mute: tuple[str, ...] = ()
+
+    @property
+    def active(self) -> str | None:
+        """The node on which Pacemaker has the service, if that is exactly one."""
+        return self.listed[0] if len(self.listed) == 1 else None
+
+    @property
+    def occupied(self) -> tuple[str, ...]:
+        """The nodes whose own host sees the service, or a part of it."""
+        return (*self.seen, *self.left)
+
+    def is_only_on(self, node: str) -> bool:
+        """By Pacemaker's word and by the hosts' own."""
+        return self.listed == self.seen == (node,)
 
     @property
     def is_stopped(self) -> bool:
@@ -68,8 +98,26 @@ class ServiceState:
         }
 
 
+def of_report(report: Mapping[str, Any]) -> ServiceState:
+    return read(report["service"])
+
+
 def read(service: Mapping[str, Any]) -> ServiceState:
-    """Of a report's ``service``. One of an earlier release, as in the job cache, tells only where it ran."""
+    """Of a report's ``service``."""
+    answers = service.get("answers", {})
+    return replace(
+        _read_verdict(service),
+        listed=tuple(service.get("nodes", ())),
+        lost=tuple(service.get("lost", ())),
+        seen=tuple(service.get("seen", ())),
+        left=tuple(service.get("left", ())),
+        answering=tuple(node for node, has_passed in answers.items() if has_passed),
+        mute=tuple(node for node, has_passed in answers.items() if has_passed is False),
+    )
+
+
+def _read_verdict(service: Mapping[str, Any]) -> ServiceState:
+    """A report of an earlier release, as in the job cache, tells only where it ran."""
     if "state" not in service:
         nodes, running = service.get("nodes", ()), tuple(service.get("seen", ()))
         phase = Phase.SERVES if nodes or running else Phase.DOWN

@@ -29,14 +29,14 @@ def find_host(servers: Sequence[tuple[Pair, Report]]) -> str | None:
     hosts = [
         status_service.host_of(pair, node)
         for pair, report in servers
-        for node in report["service"]["nodes"]
+        for node in service_state.of_report(report).listed
     ]
     return hosts[0] if len(hosts) == 1 else None
 
 
 def is_unknown(servers: Sequence[tuple[Pair, Report]]) -> bool:
     """Whether nobody can tell if the site's server runs."""
-    phases = {service_state.read(report["service"]).phase for _, report in servers}
+    phases = {service_state.of_report(report).phase for _, report in servers}
     return phases == {Phase.UNKNOWN}
 
 
@@ -54,14 +54,15 @@ def find_down(servers: Sequence[tuple[Pair, Report]]) -> list[Finding]:
 
 def _is_down(pair: Pair, report: Report) -> bool:
     service, codes = report["service"], {each.code for each in report["findings"]}
-    if any(service["answers"].values()) or "service-state-unknown" in codes:
+    state = service_state.of_report(report)
+    if state.answering or "service-state-unknown" in codes:
         return False
-    if service_state.read(service).phase is Phase.FIRST_START_FAILED:
+    if state.phase is Phase.FIRST_START_FAILED:
         return True
     fitness = report.get("fitness", {})
     if all(node["id"] in fitness and not fitness[node["id"]]["fit"] for node in pair["nodes"]):
         return True
-    if service["seen"]:
+    if state.seen:
         is_mute = "service-not-answering" in codes and not status_service.is_young(pair, service)
         return is_mute or "service-frozen" in codes
     return _stays_stopped(pair, report, codes)
@@ -69,18 +70,18 @@ def _is_down(pair: Pair, report: Report) -> bool:
 
 def _stays_stopped(pair: Pair, report: Report, codes: set[str]) -> bool:
     """Of a server that no host sees running."""
-    service = report["service"]
+    listed = service_state.of_report(report).listed
     states = {node["id"]: report["nodes"][node["name"]] for node in pair["nodes"]}
     members = [host for host, state in states.items() if crm_mon.is_in(state)]
     if report["hangs"] or (report["silent"] and not (members and report["quorum"])):
         return False
     is_left_alone = not members or report["maintenance"] != "off"
-    for node in service["nodes"]:
+    for node in listed:
         if why := report["silent"].get(status_service.host_of(pair, node)):
             return why.code == "host-down" and (is_left_alone or "fencing-failed" in codes)
     if is_left_alone:
         return True
-    if service["nodes"]:
+    if listed:
         is_moving = bool(report["leftovers"]) or "service-in-transition" in codes
         is_gone = bool(codes & {"service-dead", "service-stopped-by-hand", "database-owned"})
         return is_gone and not is_moving

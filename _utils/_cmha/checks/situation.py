@@ -276,6 +276,7 @@ def read(site: str, pair: Outline, report: Report, known: Known) -> Situation:
 def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer: Outline) -> Node:
     name, host = node["name"], node["id"]
     service, fencing = report["service"], report["fencing"]
+    state = service_state.read(service)
     silence = report["silent"][host].code if host in report["silent"] else None
     saved = report["hosts"].get(host, {}).get("saved", {})
     running_roles = frozenset(service.get("roles", {}).get(name, ()))
@@ -291,10 +292,10 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
         host=host,
         state=report["nodes"].get(name, "silent"),
         may_be_off=silence in _MAY_BE_OFF,
-        is_listed_active=name in service["nodes"]
+        is_listed_active=name in state.listed
         or _has_finding(report, "service-in-transition", host),
-        runs_service=name in service_state.read(service).running,
-        has_remains=name in (*service["seen"], *service.get("left", ())) or bool(running_roles),
+        runs_service=name in state.running,
+        has_remains=name in state.occupied or bool(running_roles),
         is_unclean=name in fencing["unclean"],
         must_be_ended=name in fencing["to_be_ended"],
         is_being_fenced=fencing["last"].get(name, {}).get("status") == "pending",
@@ -347,7 +348,7 @@ def _suits_database(
     pair: Outline, report: Report, known: Known, node: Outline, peer: Outline
 ) -> bool:
     is_asked = pair["role"] == "server" and "packages" not in pair.get("skipped", ())
-    if not is_asked or node["name"] in report["service"]["seen"]:
+    if not is_asked or node["name"] in service_state.of_report(report).seen:
         return True
     seen, seen_by_peer = (report["hosts"].get(each["id"], {}) for each in (node, peer))
     own, other = seen.get("cloudera", {}), seen_by_peer.get("cloudera", {})
@@ -383,7 +384,10 @@ def _read_service(pair: Outline, report: Report) -> Service:
         has_stopped_roles=states_of_missing == {"STOPPED"},
         is_hindered=bool(report["unable"]),
         lacks_roles=roles.are_expected(pair)
-        and any(service.get("roles", {}).get(node) == [] for node in service["seen"]),
+        and any(
+            service.get("roles", {}).get(node) == []
+            for node in service_state.of_report(report).seen
+        ),
         is_tried_again=service.get("is_tried_again", False),
         is_agent=pair["role"] == "agent",
         is_unmanaged=service.get("is_unmanaged", False),

@@ -21,7 +21,7 @@ GONE = ("service-dead", "service-stopped", "database-owned")
 
 def retell(pair: Pair, report: Report, errors: list[Finding]) -> list[Finding]:
     """A pair's errors, as they are true in a pause."""
-    state = service_state.read(report["service"])
+    state = service_state.of_report(report)
     if state.phase is Phase.FIRST_START_FAILED:
         others = [each for each in errors if each.code not in (*GONE, "service-not-answering")]
         return [_find_failed_start(pair, state), *others]
@@ -36,7 +36,7 @@ def _retell_one(report: Report, state: ServiceState, error: Finding) -> Finding:
         text = f"{resource} is stopped: the pair has been {pause.describe(report['paused'])}"
         return replace(error, text=text, advice=None, facts={"paused": report["paused"]})
     if error.code == "active-node-lost":
-        lost = " and ".join(report["service"]["lost"])
+        lost = " and ".join(service_state.of_report(report).lost)
         text = f"{lost}, which had {resource}, is lost, and nothing fails over during the pause"
         return replace(error, text=text, advice=None)
     return error

@@ -70,9 +70,12 @@ def incident(report):
 
 
 def locate(service):
-    resource, lost, state = service["resource"], service["lost"], service_state.read(service)
-    if lost:
-        return f"{resource} ran on {' and '.join(lost)}, which is lost: the service is down", "bad"
+    resource, state = service["resource"], service_state.read(service)
+    if state.lost:
+        return (
+            f"{resource} ran on {' and '.join(state.lost)}, which is lost: the service is down",
+            "bad",
+        )
     line = service_state.describe(resource, state)
     if state.phase is not Phase.SERVES:
         return line, "bad"

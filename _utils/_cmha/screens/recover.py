@@ -53,7 +53,7 @@ def _how_it_serves(done):
     how = runs if done["is_served"] else "doesn't work"
     if state.phase is Phase.ON_BOTH_HOSTS:
         how = "runs on both hosts"
-    elif not done["is_served"] and service["seen"] and _lacks_roles(service):
+    elif not done["is_served"] and state.seen and _lacks_roles(service):
         how = f"runs on {where}, but none of its roles is running yet"
     is_idle = done["is_done"] and not done["steps"]
     if done["health"] == "good":

@@ -89,7 +89,7 @@ def _status_rows(pairs):
 
 
 def _status_columns(report):
-    state = service_state.read(report["service"])
+    state = service_state.of_report(report)
     findings = to_plain(report).get("findings", ())
     half_started = {each["subject"] for each in findings if each["code"] == "node-half-started"}
     nodes = ", ".join(
@@ -116,7 +116,7 @@ def _location(resource, state):
 
 
 def _not_built(report):
-    resource, seen = report["service"]["resource"], report["service"]["seen"]
+    resource, seen = report["service"]["resource"], service_state.of_report(report).seen
     how = "is stopped"
     if len(seen) > 1:
         how = f"runs on both {' and '.join(seen)}; stop it on one of them"
