@@ -4,7 +4,9 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.checks import host_findings
 from _cmha.host import door
+from _cmha.util.host_fault import HostFaultError
 
 
 def ask(question, *arguments, **options):
@@ -15,10 +17,18 @@ def ask(question, *arguments, **options):
     question
         Its name. The other arguments are its own.
 
+    If a job fails with advice, it returns a mapping with ``failed``: Salt would hand the error over as one text.
+
     CLI Example: ``salt cms1 cmha_host.ask crm.started cloudera-scm-server``
     """
     own = {name: value for name, value in options.items() if not name.startswith("__pub_")}
-    return door.answer(question, *arguments, **own)
+    try:
+        return door.answer(question, *arguments, **own)
+    except HostFaultError as error:
+        if "__pub_jid" not in options:  # a template asks
+            raise
+        __context__["retcode"] = 1
+        return host_findings.to_failure(error)
 
 
 def health(known=None, saltenv=None, pillarenv=None):

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from _cmha.checks import pause, service_state, status_service
+from _cmha.checks import pause, service_state, standby, status_service
 from _cmha.checks.service_state import Phase
 from _cmha.pacemaker import crm_mon
 from _cmha.util.findings import ERROR, Finding
@@ -16,13 +16,10 @@ from _cmha.util.findings import ERROR, Finding
 Pair = Mapping[str, Any]
 Report = Mapping[str, Any]
 
-# The word for preflight:skip, which it shares with the checks of the agent's connection
-ITEM = "server"
-
 
 def with_servers(pair: Pair, site: Mapping[str, Any]) -> dict[str, Any]:
     """A pair's outline with ``servers``, the pairs of its site that its roles depend on."""
-    needs_one = pair["role"] == "agent" and ITEM not in pair.get("skipped", ())
+    needs_one = pair["role"] == "agent" and standby.SERVER_ITEM not in pair.get("skipped", ())
     servers = [each for each in site["pairs"] if needs_one and each["role"] == "server"]
     return {**pair, "servers": servers} if servers else dict(pair)
 
@@ -32,14 +29,14 @@ def find_host(servers: Sequence[tuple[Pair, Report]]) -> str | None:
     hosts = [
         status_service.host_of(pair, node)
         for pair, report in servers
-        for node in report["service"]["nodes"]
+        for node in service_state.of_report(report).listed
     ]
     return hosts[0] if len(hosts) == 1 else None
 
 
 def is_unknown(servers: Sequence[tuple[Pair, Report]]) -> bool:
     """Whether nobody can tell if the site's server runs."""
-    phases = {service_state.read(report["service"]).phase for _, report in servers}
+    phases = {service_state.of_report(report).phase for _, report in servers}
     return phases == {Phase.UNKNOWN}
 
 
@@ -57,14 +54,15 @@ def find_down(servers: Sequence[tuple[Pair, Report]]) -> list[Finding]:
 
 def _is_down(pair: Pair, report: Report) -> bool:
     service, codes = report["service"], {each.code for each in report["findings"]}
-    if any(service["answers"].values()) or "service-state-unknown" in codes:
+    state = service_state.of_report(report)
+    if state.answering or "service-state-unknown" in codes:
         return False
-    if service_state.read(service).phase is Phase.FIRST_START_FAILED:
+    if state.phase is Phase.FIRST_START_FAILED:
         return True
     fitness = report.get("fitness", {})
     if all(node["id"] in fitness and not fitness[node["id"]]["fit"] for node in pair["nodes"]):
         return True
-    if service["seen"]:
+    if state.seen:
         is_mute = "service-not-answering" in codes and not status_service.is_young(pair, service)
         return is_mute or "service-frozen" in codes
     return _stays_stopped(pair, report, codes)
@@ -72,18 +70,18 @@ def _is_down(pair: Pair, report: Report) -> bool:
 
 def _stays_stopped(pair: Pair, report: Report, codes: set[str]) -> bool:
     """Of a server that no host sees running."""
-    service = report["service"]
+    listed = service_state.of_report(report).listed
     states = {node["id"]: report["nodes"][node["name"]] for node in pair["nodes"]}
     members = [host for host, state in states.items() if crm_mon.is_in(state)]
     if report["hangs"] or (report["silent"] and not (members and report["quorum"])):
         return False
     is_left_alone = not members or report["maintenance"] != "off"
-    for node in service["nodes"]:
+    for node in listed:
         if why := report["silent"].get(status_service.host_of(pair, node)):
             return why.code == "host-down" and (is_left_alone or "fencing-failed" in codes)
     if is_left_alone:
         return True
-    if service["nodes"]:
+    if listed:
         is_moving = bool(report["leftovers"]) or "service-in-transition" in codes
         is_gone = bool(codes & {"service-dead", "service-stopped-by-hand", "database-owned"})
         return is_gone and not is_moving

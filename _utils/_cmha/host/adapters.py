@@ -7,6 +7,7 @@ import shutil
 import sys
 from typing import Any
 
+from _cmha.checks import host_findings
 from _cmha.cib import dependencies
 from _cmha.cloudera import mounting, roles
 from _cmha.cloudera.host_files import HostFiles
@@ -19,6 +20,7 @@ from _cmha.host.dunders import __grains__, __opts__, __salt__
 from _cmha.host.pacemaker import cib_disk
 from _cmha.host.system import start_guard
 from _cmha.questions.table import DOOR
+from _cmha.util.host_facts import SentFinding
 
 shows_key = conf.shows_key
 
@@ -61,8 +63,8 @@ def list_mount_conditions(cmha: dict[str, Any]) -> list[str]:
     ]
 
 
-def list_unfenced(node: str) -> list[str]:
-    return [str(line) for line in crm_forecast.unfenced(node)]
+def list_unfenced(node: str) -> list[SentFinding]:
+    return host_findings.to_json(crm_forecast.unfenced(node))
 
 
 def choose_address(

@@ -5,9 +5,10 @@ Pure functions. A host's modules may be older or newer than the master's, and a 
 what it likes. So an answer is checked once, where it comes in, and nobody behind that door has to ask again.
 """
 
-from _cmha.questions.shapes import EachOf, Lately, Seconds, Text
+from _cmha.master import released_health
+from _cmha.questions.shapes import EachOf, Lately, Seconds, Text, shape_of
 from _cmha.questions.table import QUESTIONS
-from _cmha.util import printable
+from _cmha.util import host_facts, printable
 
 # By question, or by function of Salt's own
 SHAPES = {
@@ -32,6 +33,11 @@ def problem(function, answer):
     return _problem(answer, SHAPES[function], "the answer") if function in SHAPES else None
 
 
+def is_failure(answer):
+    """Whether a host has sent the findings of an error in place of an answer."""
+    return _problem(answer, shape_of(host_facts.Failed), "") is None and bool(answer["failed"])
+
+
 def taken(function, answer):
     """
     An answer as the master goes on with it: a configuration as it is, everything else as ``printable.data``
@@ -40,6 +46,8 @@ def taken(function, answer):
     function, answer
         See ``problem``.
     """
+    if function == "cmha_host.health":
+        answer = released_health.convert(answer)
     return answer if function in CONFIGURATION else printable.data(answer)
 
 

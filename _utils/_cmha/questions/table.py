@@ -253,7 +253,7 @@ QUESTIONS = {
     "crm_forecast.after_move": Question("answers.crm_forecast.after_move", _NAMES),
     "crm_forecast.after_return": Question("answers.crm_forecast.after_return", _NAMES),
     "crm_forecast.ended_alone": Question("answers.crm_forecast.ended_alone"),
-    "crm_forecast.unfenced": Question("adapters.list_unfenced", _LINES),
+    "crm_forecast.unfenced": Question("adapters.list_unfenced", [shape_of(host_facts.SentFinding)]),
     "crm_resource.cleanup": Question("pacemaker.crm_resource.cleanup"),
     "crm_resource.clear": Question("pacemaker.crm_resource.clear"),
     "crm_resource.comes_up": Question("pacemaker.crm_resource.comes_up"),

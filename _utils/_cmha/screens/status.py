@@ -21,10 +21,7 @@ def to_lines(data):
         ]
         shown = report if data.get("verbose") else report.get("brief", report)
         then = data.get("next", {}).get(site)  # it is printed once
-        problems = (
-            line.removesuffix(f"; {then}").removesuffix(f". {then}") for line in shown["problems"]
-        )
-        told = [*problems, *shown["outlook"]]
+        told = [*_list_problems(shown, then), *shown["outlook"]]
         found += [(f"      {line}", None) for line in told]
         if report.get("last_drill") and (report["health"] != "bad" or data.get("verbose")):
             drill = "last drill that passed" if report.get("last_failed_drill") else "last drill"
@@ -36,6 +33,14 @@ def to_lines(data):
     if data.get("verbose") and "version" in data:
         found.append((f"cmha {data['version']} on this master", None))
     return found + parts.next_steps(data)
+
+
+def _list_problems(report, then):
+    """The lines of the findings, without the site's advice."""
+    if then is None:
+        return report["problems"]
+    told = zip(to_plain(report)["findings"], report["problems"])
+    return [finding["text"] if finding["advice"] == then else line for finding, line in told]
 
 
 def _ago(moment):
@@ -84,7 +89,7 @@ def _status_rows(pairs):
 
 
 def _status_columns(report):
-    state = service_state.read(report["service"])
+    state = service_state.of_report(report)
     findings = to_plain(report).get("findings", ())
     half_started = {each["subject"] for each in findings if each["code"] == "node-half-started"}
     nodes = ", ".join(
@@ -111,7 +116,7 @@ def _location(resource, state):
 
 
 def _not_built(report):
-    resource, seen = report["service"]["resource"], report["service"]["seen"]
+    resource, seen = report["service"]["resource"], service_state.of_report(report).seen
     how = "is stopped"
     if len(seen) > 1:
         how = f"runs on both {' and '.join(seen)}; stop it on one of them"

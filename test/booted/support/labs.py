@@ -24,7 +24,7 @@ HOSTS = CMS + MGMT
 
 # How Salt begins what it says in place of an answer
 _FAILURE = re.compile(
-    r"ERROR|Minion did not return|The minion function caused|Passed invalid|'\S+' is not"
+    r"ERROR|{'failed'|Minion did not return|The minion function caused|Passed invalid|'\S+' is not"
 )
 
 
