@@ -33,6 +33,7 @@ _DERIVED = {
     "device": quorum_device.declared,
     "wants_certificate": quorum_device.wants_certificate,
     "has_fence_devices": cmha_fencing.proves_devices,
+    "has_manual_fencing": lambda pair: pair["fencing"]["is_manual"],
     "leaves_off": cmha_fencing.leaves_off,
     "resets_without_quorum": cmha_fencing.resets_without_quorum,
     "opens_firewall": lambda pair: pair["firewall"]["enabled"],

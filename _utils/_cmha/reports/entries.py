@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 import time
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -10,15 +9,10 @@ from typing import Any
 
 from _cmha.reports import happenings, holds, tries
 from _cmha.reports.happenings import Happening
-from _cmha.reports.records import INTERRUPTED, LOST_HOSTS, Action, Alert, Record
+from _cmha.reports.records import INTERRUPTED, LOST_HOSTS, SKEW_SECONDS, Action, Alert, Record
 
 Entry = dict[str, Any]
 
-# An action whose end isn't stored is under way, or was killed. It is taken to last so long.
-_LONGEST_ACTION_SECONDS = 1800
-_LONGEST_PATCH_SECONDS = 4 * 3600
-# By so much a host's clock may differ from the master's
-_SKEW_SECONDS = 120
 # Their own entry tells of an operation that fails meanwhile
 _MOVING = ("failover", "drill", "leave", "restart")
 # What happens only by a fault, unless it is orderly. A standby is also lost when it is shut down.
@@ -35,12 +29,13 @@ def of_pair(
     """Of records in their order; the oldest first."""
     alerts = [each for each in records if isinstance(each, Alert)]
     actions = [each for each in records if isinstance(each, Action)]
-    left = happenings.find(alerts, has_roles, _list_standstills(actions))
+    left = happenings.find(alerts, actions, has_roles)
+    # no command takes a host down unseen
+    crashes = [each for each in left if each.is_of_host]
+    left = [each for each in left if not each.is_of_host]
     caused: dict[Action, list[Happening]] = {}
     for action, following in zip(actions, [*actions[1:], None]):
-        longest = _LONGEST_PATCH_SECONDS if action.kind == "patch" else _LONGEST_ACTION_SECONDS
-        end = action.ended or action.time + longest
-        end = min(end, following.time) if following else end
+        end = min(action.latest_end, following.time) if following else action.latest_end
         during = (each for each in left if action.time <= each.time <= end)
         caused[action] = [
             each
@@ -53,7 +48,8 @@ def of_pair(
         for expected in _expected(action):
             if not any(_signature(each) == expected for each in caused[action]):
                 caused[action] += _take_nearest(left, action, expected)
-    told: list[Action | Happening] = [*(_completed(each, caused[each]) for each in actions), *left]
+    completed = [_completed(each, caused[each]) for each in actions]
+    told: list[Action | Happening] = [*completed, *left, *crashes]
     # the hosts' alerts give only the least that such an action has cost
     unwatched = {
         each.key for each in actions if each.away_seconds is None and (has_roles or each.fences)
@@ -67,18 +63,6 @@ def of_pair(
     ]
     found += [_entry_of_tries(site, pair, each) for each in tries.find(alerts)]
     return sorted(found, key=lambda each: each["time"])
-
-
-def _list_standstills(actions: Sequence[Action]) -> list[happenings.Standstill]:
-    """Pacemaker sees no stop that a pause makes, so no alert tells of it."""
-    resumes = [each.time for each in actions if each.kind == "resume"]
-    return [
-        happenings.Standstill(
-            each.time, min((it for it in resumes if it > each.time), default=math.inf)
-        )
-        for each in actions
-        if each.kind == "pause" and each.source
-    ]
 
 
 def _began_earlier(action: Action, happening: Happening) -> bool:
@@ -97,8 +81,9 @@ def _has_caused(action: Action, happening: Happening, end: float) -> bool:
         has_own_entry = happening.kind in ("duplicate", "death", "refusal")
         has_own_entry = has_own_entry or happening.by == holds.BY
         return not has_own_entry and (tells_failures or not happening.has_failures)
-    if absence.fenced is not None or absence.has_failed_fencing:
-        return action.fences and action.node == absence.node
+    if absence.is_unclean:
+        has_started_alone = absence.lost is None and happening.kind == "loss"
+        return has_started_alone or (action.fences and action.node == absence.node)
     if action.kind == "orchestration":  # it restarts Corosync
         return not absence.lasts_until(end)
     if action.kind == "patch":  # either host leaves, but only after the service has
@@ -129,7 +114,8 @@ def _signature(happening: Happening) -> tuple[str | None, ...] | None:
         moved = (happening.kind, happening.source, happening.target)
         return None if happening.has_failures else moved
     if absence.fenced is not None and happening.kind != "rejoin":
-        return "fenced", absence.node
+        is_older = absence.lost is not None and (absence.has_failed_fencing or absence.declared_by)
+        return None if is_older else ("fenced", absence.node)
     if happening.kind == "failover" and happening.time < absence.since:
         return "failover", happening.source, happening.target  # and then its node left
     return happening.kind, absence.node
@@ -138,7 +124,7 @@ def _signature(happening: Happening) -> tuple[str | None, ...] | None:
 def _take_nearest(
     left: list[Happening], action: Action, expected: tuple[str | None, ...]
 ) -> list[Happening]:
-    first, last = action.time - _SKEW_SECONDS, (action.ended or action.time) + _SKEW_SECONDS
+    first, last = action.time - SKEW_SECONDS, (action.ended or action.time) + SKEW_SECONDS
     near = [each for each in left if first <= each.time <= last and _signature(each) == expected]
     if not near:
         return []
@@ -188,7 +174,8 @@ def _entry_of_happening(site: str, pair: str, happening: Happening) -> Entry:
     is_fault = happening.kind in _FAULTS and not happening.is_orderly
     was_cut = is_fault and absence is not None and absence.lost_peer is not None
     # the host looks at the page only every few seconds, and tells when it last missed it
-    is_least = happening.by == holds.BY and happening.away_seconds is not None
+    is_least = happening.by == holds.BY or (was_cut and happening.is_end_known)
+    is_least = is_least and happening.away_seconds is not None
     flags = {"is_fault": is_fault, "was_cut": was_cut, "at_least": is_least}
     return _entry(site, pair, happening, flags)
 

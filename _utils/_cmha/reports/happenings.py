@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field, replace
-from typing import NamedTuple
+from dataclasses import dataclass, replace
 
-from _cmha.reports import absences, deaths, holds
+from _cmha.reports import absences, deaths, gaps, holds, planned_work, records
 from _cmha.reports.absences import SAME_TIME_SECONDS, Absence
-from _cmha.reports.records import Alert
+from _cmha.reports.gaps import MOVE_SECONDS, Gap
+from _cmha.reports.planned_work import Standstill
+from _cmha.reports.records import Action, Alert
 from _cmha.util import ages
 
-# A stop and a start that lie further apart, without a fault, are two things. These are their two timeouts.
-_MOVE_SECONDS = 1200
 # So soon after a death a monitor has failed, if it fails for that death; and by so much their clocks differ
 _NOTICED_SECONDS, _ROUNDED_SECONDS = 300, 2
 _MOST_FAILURES = 3  # that a cause names
@@ -27,6 +26,8 @@ class Happening:
     """
     ``absence``: of the node that it is about. ``has_failures``: an operation failed. ``is_orderly``: nothing
     speaks of a fault, as when a person moves the service with Pacemaker's tools, or shuts its host down.
+    ``is_end_known``: the host that had the service has told when it ended there.
+    ``is_of_host``: that host went down, and no absence shows it.
     """
 
     time: float
@@ -41,58 +42,32 @@ class Happening:
     node: str | None = None
     by: str = "pacemaker"
     is_orderly: bool = False
+    is_end_known: bool = False
+    is_of_host: bool = False
 
     def __post_init__(self) -> None:
         self.node = self.absence.node if self.absence else self.node
 
 
-@dataclass
-class _Gap:
-    """
-    The time between two starts of the service: ``after`` is the first, ``start`` the second.
-
-    ``source`` is where it ran, and ``since`` when it failed or stopped there, if a host has said so.
-    ``elsewhere``: what the other node has said of the service. ``next_end``: when the next gap opened.
-    """
-
-    after: float = -math.inf
-    source: str | None = None
-    since: float | None = None
-    failures: list[Alert] = field(default_factory=list)
-    start: Alert | None = None
-    elsewhere: list[Alert] = field(default_factory=list)
-    next_end: float = math.inf
-    has_stopped: bool = False  # its end began with a stop or a failed monitor
-    downs: list[Alert] = field(default_factory=list)  # that the source was down, told afterwards
-    lack: Alert | None = None  # why cmha-heal has asked for a move
-
-
-class Standstill(NamedTuple):
-    """From a pause that has stopped the service until the next resume."""
-
-    since: float
-    until: float
-
-
-def find(
-    alerts: Sequence[Alert], has_roles: bool, standstills: Sequence[Standstill] = ()
-) -> list[Happening]:
-    """Of alerts in their order. A service that ``has_roles`` is back only when these are."""
-    everyone = absences.find(alerts)
-    gaps, found = list(_gaps(holds.without_idle_starts(alerts))), list[Happening]()
-    for gap, following in zip(gaps, gaps[1:]):
-        gap.next_end = following.since or (following.start.time if following.start else math.inf)
+def find(alerts: Sequence[Alert], actions: Sequence[Action], has_roles: bool) -> list[Happening]:
+    """Of records in their order. A service that ``has_roles`` is back only when these are."""
+    pauses = planned_work.find_pauses(alerts, actions)
+    standstills = planned_work.find_standstills(alerts, actions, pauses)
+    everyone = absences.find(alerts, actions)
+    for absence in everyone:
+        absence.is_in_pause = any(each.covers(absence.since) for each in pauses)
+        absence.is_in_order = _is_in_order(absence, alerts, standstills)
+    found = list[Happening]()
     backs = [each for each in alerts if each.kind == "back"]
-    stops = [each.time for each in alerts if (each.kind, each.task) == ("hold", "stop")]
-    for before, gap in zip([_Gap(), *gaps], gaps):
-        if _was_stopped_before(gap, everyone, standstills):
-            found += _of_standstill(gap)
-            continue
+    between = gaps.find(alerts, standstills, pauses)
+    for before, gap in zip([Gap(), *between], between):
         both = list(_duplicates(before, gap, everyone))
         stop = _stop_elsewhere(gap)  # Pacemaker stops both, and starts one
-        is_recovery = bool(both and stop and gap.since and gap.since - stop < _MOVE_SECONDS)
-        served = _served(gap, backs, stops, has_roles)
+        is_recovery = bool(both and stop and gap.since and gap.since - stop < MOVE_SECONDS)
+        served = _served(gap, backs, has_roles)
         found += [*both, *_of_gap(gap, everyone, is_recovery, served)]
+    for standstill in standstills:
+        found += _of_standstill(standstill, alerts)
     restarts = (each for each in alerts if (each.kind, each.task) == ("heal", "restart"))
     found += [Happening(each.time, "restart", each.text, node=each.node) for each in restarts]
     refusals = (each for each in alerts if each.kind == "refusal")
@@ -103,46 +78,57 @@ def find(
     found += map(_of_hold, holds.find(alerts))
     for death in deaths.find(alerts):
         _add_death(found, death)
-    told = {each.absence for each in found}
+    return [*found, *_of_absences(everyone, {each.absence for each in found})]
+
+
+def _is_in_order(
+    absence: Absence, alerts: Sequence[Alert], standstills: Sequence[Standstill]
+) -> bool:
+    """Also of a service that is kept stopped, Pacemaker tells the stop before it leaves."""
+    if absence.is_unclean or not any(each.covers(absence.since) for each in standstills):
+        return False
+    stops = (each for each in alerts if each.is_of_operation("stop") and each.node == absence.node)
+    return any(0 <= absence.since - each.time <= SAME_TIME_SECONDS for each in stops)
+
+
+def _of_absences(everyone: list[Absence], told: set[Absence | None]) -> Iterator[Happening]:
+    """Those that aren't ``told`` with what happened to the service; and each return."""
     twins = [pair for pair in zip(everyone, everyone[1:]) if absences.are_twins(*pair)]
     echoes = {first if second in told else second for first, second in twins}
+    returns = {}
     for absence in everyone:
         if absence in echoes and absence.fenced is None:
             continue
-        if absence not in told:
-            is_fenced = absence.fenced is not None
-            kind = "fencing" if is_fenced or absence.has_failed_fencing else "loss"
-            found.append(Happening(absence.since, kind, absence.cause, is_fenced, absence=absence))
+        if absence not in told and absence.is_fencing:
+            is_done = absence.fenced is not None
+            yield Happening(absence.since, "fencing", absence.cause, is_done, absence=absence)
+        elif absence not in told:
+            cause = _describe_loss(absence)
+            yield Happening(absence.since, "loss", cause, absence.is_planned, absence=absence)
         if absence.back is not None:
-            cause = f"{absence.node} joined its cluster"
-            found.append(Happening(absence.back, "rejoin", cause, absence=absence))
-    return found
+            returns[absence.back, absence.node] = absence
+    for (time, node), absence in returns.items():
+        yield Happening(time, "rejoin", f"{node} joined its cluster", absence=absence)
 
 
-def _was_stopped_before(
-    gap: _Gap, everyone: list[Absence], standstills: Sequence[Standstill]
-) -> bool:
-    """Whether its host went down only after a pause had stopped the service. A host dates its going down by
-    the service's last sign of life, which is about the time of the stop."""
-    absence = _absence_in(gap, everyone)
-    losses = [each.time + SAME_TIME_SECONDS for each in gap.downs[:1]]
-    losses += [absence.since] if absence else []
-    return bool(losses) and any(
-        gap.after < each.since <= min(*losses, gap.since or math.inf)
-        and min([*(it.time for it in gap.downs), *losses]) < each.until
-        for each in standstills
-    )
+def _describe_loss(absence: Absence) -> str:
+    """A cluster that fences wants a node fenced, unless the node has said goodbye."""
+    is_spared = absence.protection in (records.MANUAL, records.FENCING) and not absence.is_unclean
+    if is_spared and not absence.lost_peer and not absence.is_in_pause:
+        return f"{absence.node} left its cluster"
+    return absence.cause
 
 
-def _of_standstill(gap: _Gap) -> Iterator[Happening]:
-    """The loss of a host gets its own entry."""
-    if any(each.teller == each.node for each in gap.downs):
-        cause = f"the service had been stopped in a pause before {gap.source} was down"
-        yield Happening(
-            gap.downs[0].time, "stop", cause, source=gap.source, has_failures=True, is_orderly=True
-        )
-    if gap.start:
-        yield Happening(gap.start.time, "start", "Pacemaker started it", True, None, gap.start.node)
+def _of_standstill(standstill: Standstill, alerts: Sequence[Alert]) -> Iterator[Happening]:
+    """That the host of a service that a pause has stopped was down since."""
+    if not (pause := standstill.pause):
+        return
+    downs = (each for each in alerts if each.kind == "down" and each.node == pause.source)
+    recent = (each for each in downs if each.time >= pause.time - SAME_TIME_SECONDS)
+    if down := next((each for each in recent if gaps.is_stop_of(standstill, each, alerts)), None):
+        time = max(down.time, standstill.since)
+        cause = f"the service had been stopped in a pause before {down.node} was down"
+        yield Happening(time, "stop", cause, source=down.node, has_failures=True, by=pause.by)
 
 
 def _of_hold(end: holds.End) -> Happening:
@@ -169,72 +155,60 @@ def _add_death(found: list[Happening], death: deaths.Death) -> None:
     )
 
 
-def _gaps(alerts: Sequence[Alert]) -> Iterator[_Gap]:
-    gap = _Gap()
-    of_others = None  # the last failure of another resource, which the service may depend on
-    for alert in alerts:
-        if (alert.task, alert.text) == ("monitor", "Cancelled"):
-            continue  # older releases stored these; each repeats its monitor's last result
-        if alert.of_service and alert.peer == gap.source:
-            gap.elsewhere.append(alert)
-        if (alert.kind, alert.task) == ("heal", "move"):
-            gap.lack = alert
-        if alert.kind == "down" and alert.node == gap.source:
-            gap.downs.append(alert)
-        if alert.kind != "resource":
-            continue
-        is_found_running = alert.task == "monitor" and alert.rc == 0
-        has_failed = alert.rc != alert.target_rc and not is_found_running
-        if not alert.of_service:
-            of_others = alert if has_failed else of_others
-        elif is_found_running and gap.since is None:
-            gap.source = gap.source or alert.node
-        elif is_found_running or (alert.task == "start" and not has_failed):
-            gap.start = alert
-            yield gap
-            gap = _Gap(alert.time, alert.node)
-        elif gap.source in (None, alert.node) or alert.task == "start":
-            if gap.since is None and (has_failed or alert.task == "stop"):
-                gap.since, gap.has_stopped = alert.time, alert.task != "start"
-                gap.source = gap.source or (None if alert.task == "start" else alert.node)
-                if of_others and of_others.time > max(gap.after, alert.time - _MOVE_SECONDS):
-                    gap.failures.append(of_others)
-            gap.failures += [alert] if has_failed else []
-    yield gap
-
-
-def _served(gap: _Gap, backs: list[Alert], stops: list[float], has_roles: bool) -> float:
-    """When the service served again, or 0. Without a look soon after the start: at the earliest.
-    A return after one of the ``stops`` by hand ends the outage of that stop."""
+def _served(gap: Gap, backs: list[Alert], has_roles: bool) -> float:
+    """When the service served again, or 0 if that isn't known.
+    Without a look soon after the start: at the earliest."""
     start = gap.start
-    if not start:
+    if not start or _may_second_have_served(gap):
         return 0
-    until = min([gap.next_end, *(each for each in stops if each > start.time)])
-    for back in (each for each in backs if (gap.since or gap.after) < each.time < until):
+    for back in (each for each in backs if (gap.since or gap.after) < each.time < gap.next_end):
         if back.node == start.node and (back.since or 0) < start.time + SAME_TIME_SECONDS:
-            return back.time if has_roles else max(back.time, start.time)
-    return start.time
+            return back.time if has_roles or start.is_found_running else max(back.time, start.time)
+    return 0 if start.is_found_running else start.time
 
 
-def _duplicates(before: _Gap, gap: _Gap, everyone: list[Absence]) -> Iterator[Happening]:
+def _may_second_have_served(gap: Gap) -> bool:
+    last = next((each for each in reversed(gap.elsewhere) if each.kind == "second"), None)
+    return bool(last and ("over: " not in last.text or last.time > gap.until - SAME_TIME_SECONDS))
+
+
+def _duplicates(before: Gap, gap: Gap, everyone: list[Absence]) -> Iterator[Happening]:
     """The service on both hosts: by the standby's watch, after a host was taken for dead, or by a probe."""
     seen = [each for each in gap.elsewhere if each.kind == "second" and "over: " not in each.text]
     lost, stop = _absence_in(before, everyone), _stop_elsewhere(gap)
-    if lost and lost.node != gap.source and not lost.fenced and not before.since:
+    if lost and before.start and lost.node != gap.source and _may_have_kept_it(lost, before):
         since = max(gap.after, lost.lost_peer or lost.back or math.inf)
         seconds = min(stop, gap.since or stop) - since
-        if seconds > 0 or (lost.lost_peer and not stop):
+        # Pacemaker stops it as soon as the two meet. While they are apart, only a vote would have stopped it.
+        is_found = seconds > 0 and lost.lasts_until(stop - MOVE_SECONDS)
+        is_apart = lost.lost_peer and lost.back is None and not stop and not lost.protection
+        if is_found or is_apart:
             length = f" for {ages.duration(seconds)}" if stop else ""
             cause = f"{_ON_BOTH}{length}: {lost.node} was lost but not fenced"
             yield Happening(since, "duplicate", cause, False, node=lost.node)
             return
-    probes = [each for each in gap.elsewhere if stop and each.task == "monitor" and each.rc == 0]
+    probes = [each for each in gap.elsewhere if stop and each.is_found_running]
     for each in seen or ([] if gap.failures else probes[:1]):
-        cause = f"{_ON_BOTH}: it was started on {each.node} outside Pacemaker"
+        start = f"was started on {each.node} outside Pacemaker"
+        is_on_both = _has_run_until(gap, everyone, each.time)
+        cause = f"{_ON_BOTH}: it {start}" if is_on_both else f"the service {start}"
         yield Happening(each.time, "duplicate", cause, False, node=each.node)
 
 
-def _stop_elsewhere(gap: _Gap) -> float:
+def _has_run_until(gap: Gap, everyone: list[Absence], time: float) -> bool:
+    """Pacemaker lists a lost host's service until that host is fenced."""
+    losses = (each for each in everyone if each.node == gap.source and not each.lost_peer)
+    is_lost = any(gap.after <= each.since < time and each.lasts_until(time) for each in losses)
+    return not is_lost and not (gap.since and gap.since < time)
+
+
+def _may_have_kept_it(lost: Absence, before: Gap) -> bool:
+    """A person's word may have been wrong."""
+    is_fenced = lost.fenced is not None and not lost.declared_by
+    return not (is_fenced or before.has_stopped or before.own_down)
+
+
+def _stop_elsewhere(gap: Gap) -> float:
     """When Pacemaker stopped the service on the other node, or 0. A stop after a failure only cleans up."""
     ends = [each for each in gap.elsewhere if each.task == "stop" or each.rc]
     return ends[0].time if ends and ends[0].task == "stop" else 0
@@ -245,79 +219,156 @@ def _failure(alert: Alert) -> str:
 
 
 def _of_gap(
-    gap: _Gap, everyone: list[Absence], is_duplicate: bool, served: float
+    gap: Gap, everyone: list[Absence], is_duplicate: bool, served: float
 ) -> Iterator[Happening]:
     absence = None if is_duplicate else _absence_in(gap, everyone)
-    source, start = absence.node if absence else gap.source, gap.start
-    is_unseen = not absence or any(each.teller != each.node for each in gap.downs)
+    is_unseen = not absence or absence.lost is None or gap.downs != [gap.own_down]
     if gap.downs and is_unseen and not gap.has_stopped:
-        began, target = gap.downs[0].time, start.node if start else None
-        lasted = served - began if start else None
-        yield Happening(
-            began, "outage", "both hosts were down", False, source, target, lasted, absence, True
-        )
+        yield from _of_unseen_end(gap, absence, everyone, served)
+    elif absence and absence.is_in_pause and not gap.has_stopped:
+        yield from _of_end_in_pause(gap, absence)
+    else:
+        yield from _of_end(gap, absence, is_duplicate, served)
+
+
+def _of_unseen_end(
+    gap: Gap, absence: Absence | None, everyone: list[Absence], served: float
+) -> Iterator[Happening]:
+    """No peer was there to tell of it."""
+    began, start, cause = gap.downs[0].time, gap.start, "both hosts were down"
+    # The last sign of life may be older than the peer's leave, which the host has seen
+    peers = (each for each in everyone if each.node != gap.source and not each.lost_peer)
+    seen = (each for each in peers if each.lost and each.lost < min(gap.until, gap.reunion))
+    if peer := next((each for each in seen if each.lasts_until(began)), None):
+        began = max(began, peer.since)
+        cause = f"{gap.source} went down while {peer.node} was out of its cluster"
+    if peer and peer.is_in_pause and gap.own_down:
+        yield from _of_reboot_in_pause(gap, began)
         return
+    target, lasted = start.node if start else None, served - began if served else None
+    told = Happening(began, "outage", cause, False, gap.source, target, lasted, absence, True)
+    yield replace(told, is_of_host=True)
+
+
+def _of_end_in_pause(gap: Gap, absence: Absence) -> Iterator[Happening]:
+    """Nothing fails over in a pause, and the service outlives a cluster that is stopped."""
+    if absence.fenced is not None and not gap.own_down:
+        yield Happening(
+            absence.since, "outage", absence.cause, False, absence.node, absence=absence
+        )
+        yield from _of_start_after_pause(gap)
+    elif gap.own_down:
+        yield from _of_reboot_in_pause(gap, absence.since)
+    else:
+        yield from _of_start_after_pause(gap)
+
+
+def _of_reboot_in_pause(gap: Gap, time: float) -> Iterator[Happening]:
+    cause = f"{gap.source} went down during a pause"
+    yield Happening(time, "stop", cause, source=gap.source, has_failures=True)
+    yield from _of_start_after_pause(gap)
+
+
+def _of_start_after_pause(gap: Gap) -> Iterator[Happening]:
+    rest = Gap(gap.after, None, True, gap.since, gap.failures, gap.start)
+    yield from _of_end(rest, None, False, gap.until)
+
+
+def _of_end(
+    gap: Gap, absence: Absence | None, is_duplicate: bool, served: float
+) -> Iterator[Happening]:
+    source, start = absence.node if absence else gap.source, gap.start
     causes = list(dict.fromkeys(map(_failure, gap.failures)))[:_MOST_FAILURES]
     causes += [_ON_BOTH] if is_duplicate else []
     since = max(gap.since or 0, _stop_elsewhere(gap)) if is_duplicate else gap.since
     is_fault = has_failures = bool(causes)
     should_move = any(each.task == "start" and each.node != source for each in gap.failures)
+    ended = since
     if absence and _has_left_in_order(gap, absence):
         causes.append(f"{absence.node} left its cluster")
     elif absence:
         since, is_fault = min(absence.since, since or math.inf), True
+        ended = _date_end_in_cut(gap, absence) if absence.lost_peer else since
         causes.insert(0 if since == absence.since else len(causes), absence.cause)
-        should_move = should_move or not absence.lost_peer
-    if gap.lack and since and since - gap.lack.time < _MOVE_SECONDS:
+        should_move = should_move or not (absence.lost_peer or absence.awaits_person)
+    if gap.lack and since and since - gap.lack.time < MOVE_SECONDS:
         causes, is_fault, has_failures = [gap.lack.text, *causes], True, True
     cause = "; ".join(causes) or "cause unknown: no failure was reported"
-    away = served - since if since and served >= since else None
-    if since is not None and start and (is_fault or start.time - since <= _MOVE_SECONDS):
+    away = served - ended if start and ended and served >= ended else None
+    if since is not None and start and (is_fault or start.time - since <= MOVE_SECONDS):
         source = start.node if is_duplicate else source  # both have stopped
         ok = not (should_move and source == start.node)
         target = start.node if ok else start.peer
         kind = "restart" if source in (None, target) else "failover"
         cause += "" if ok else f"; the service came back on {source}"
         told = Happening(since, kind, cause, ok, source, target, away, absence, has_failures)
-        yield replace(told, is_orderly=not is_fault)
+        yield replace(told, is_orderly=not is_fault, is_end_known=gap.has_stopped)
         return
     if since is not None:
         kind = "outage" if is_fault else "stop"
         yield Happening(since, kind, cause, not is_fault, source, None, None, absence, has_failures)
-    if start and since is None and source not in (None, start.node):
+    if start and since is None and source not in (None, start.node) and not gap.follows_standstill:
         cause = f"cause unknown: {source} reported no stop"
         yield Happening(start.time, "failover", cause, True, source, start.node, is_orderly=True)
     elif start:
-        yield Happening(start.time, "start", "Pacemaker started it", True, None, start.node, away)
+        who = "it was found running" if start.is_found_running else "Pacemaker started it"
+        yield Happening(start.time, "start", who, True, None, start.node, away)
 
 
-def _absence_in(gap: _Gap, everyone: list[Absence]) -> Absence | None:
-    """That of the node where the service ran, if it has to do with the service's end there."""
+def _date_end_in_cut(gap: Gap, absence: Absence) -> float | None:
+    """When the service ended on a host that was cut off, and went on. With the vote, it goes on for good."""
+    if gap.has_stopped:
+        return gap.since
+    if gap.own_down:
+        return max(absence.since, gap.own_down.time)
+    if absence.fenced is not None:
+        return (
+            absence.since if absence.fenced - absence.since <= SAME_TIME_SECONDS else absence.fenced
+        )
+    return None if absence.protection else absence.since
+
+
+def _absence_in(gap: Gap, everyone: list[Absence]) -> Absence | None:
+    """
+    That of the node where the service ran, if it has to do with the service's end there. An absence that is
+    over may have left the service running, so of these the last one counts.
+    """
     start = gap.start
     source = gap.source or (start.peer if start else None)
-    until = start.time if start else math.inf
+    until = gap.until
     # a node that leaves in order does so after its stop, and its peer may be quicker
     if start and start.node != source and gap.since is not None:
         until = min(until + _LEAVE_SECONDS, gap.next_end)
-    # a start tells only of its end, and the lost host may have rejoined by then
-    longest = _MOVE_SECONDS if start and start.node != source else SAME_TIME_SECONDS
-    needed = gap.since or (start.time - SAME_TIME_SECONDS if start else math.inf)
-    earlier = None
-    for absence in everyone:
-        if absence.node != source or not gap.after < absence.since <= until:
-            continue
-        if start and absence.since > start.time and not _has_left_in_order(gap, absence):
-            continue
-        # where the network is cut, the service goes on unless somebody says otherwise
-        goes_on = absence.lost_peer and absence.fenced is None and not start and gap.since is None
-        if absence.lasts_until(needed) and not goes_on:
-            return absence
-        if start and gap.since is None and absence.lasts_until(start.time - longest):
-            earlier = absence
-    return earlier
+    own = [
+        each
+        for each in everyone
+        if each.node == source and gap.after <= each.since <= until
+        if each.since <= gap.until or _has_left_in_order(gap, each)
+        if not _has_served_through(gap, each)
+    ]
+    needed = gap.since or gap.until
+    if ending := [each for each in own if each.fenced is not None or each.lasts_until(needed)]:
+        return ending[0]
+    if gap.has_stopped:
+        return None
+    if gap.own_down:
+        own = [each for each in own if each.since > gap.own_down.time - SAME_TIME_SECONDS]
+    else:  # a start tells only of its end, and the lost host may have rejoined by then
+        own = [each for each in own if start and each.lasts_until(needed - MOVE_SECONDS)]
+    return own[-1] if own else None
 
 
-def _has_left_in_order(gap: _Gap, absence: Absence) -> bool:
-    is_unclean = absence.fenced is not None or absence.has_failed_fencing or absence.lost_peer
+def _has_served_through(gap: Gap, absence: Absence) -> bool:
+    """Where the network is cut, the service goes on unless somebody says otherwise."""
+    if not absence.lost_peer or absence.fenced is not None:
+        return False
+    if gap.has_stopped:  # on its own host, and so without regard to the peer
+        return bool(gap.failures) and gap.failures[0].time <= (gap.since or 0)
+    if gap.own_down:
+        return not absence.lasts_until(gap.own_down.time)
+    return not gap.start and gap.since is None
+
+
+def _has_left_in_order(gap: Gap, absence: Absence) -> bool:
     is_after_stop = gap.since is not None and gap.since <= absence.since
-    return is_after_stop and not is_unclean and not gap.failures
+    return is_after_stop and not (absence.is_unclean or absence.lost_peer or gap.failures)

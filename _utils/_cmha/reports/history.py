@@ -21,7 +21,6 @@ from _cmha.pacemaker import alert_journal
 from _cmha.pillar import site_list
 from _cmha.reports import entries, incidents, records, store
 from _cmha.reports.entries import Entry
-from _cmha.reports.happenings import Happening
 from _cmha.reports.records import Action, Alert, Record
 from _cmha.util import versioned_json
 from _cmha.util.findings import WARNING, Finding
@@ -33,7 +32,7 @@ Outline = dict[str, Any]  # a pair, as cmha.sites lists it
 Place = tuple[str, str]  # the names of site and pair
 
 # Raise it when the same records give other entries
-_CACHE_VERSION = 8
+_CACHE_VERSION = 9
 _NAMED_HOSTS = 10
 
 
@@ -88,7 +87,7 @@ def of_pairs(opts: Opts, pairs: dict[Place, Outline | None], since: float | None
 def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str, Any]]:
     """
     For status: each pair's ``last_drill`` that went well, its ``last_failover``, and by node when the service
-    ``last_ran`` there. If a person has ordered that failover, also the ``last_unplanned_failover``; and by
+    ``last_ran`` there. If no fault has caused that failover, also the ``last_unplanned_failover``; and by
     each node that a person has taken out, when it has ``left``. If the last drill has failed, also
     ``last_failed_drill``, and perhaps ``drill_lost_hosts``; and after faults in the last day, their entries
     as ``faults``. Asks no host.
@@ -129,7 +128,7 @@ def list_recent_faults(opts: Opts, site: str, pair: Outline) -> list[Entry]:
 def _last_failovers(newest_first: list[Entry]) -> dict[str, str | None]:
     failovers = list(filter(_is_failover, newest_first))
     last = failovers[0]["time"] if failovers else None
-    unplanned = next((each["time"] for each in failovers if each["by"] == Happening.by), None)
+    unplanned = next((each["time"] for each in failovers if each.get("is_fault")), None)
     if unplanned == last:
         return {"last_failover": last}
     return {"last_failover": last, "last_unplanned_failover": unplanned}

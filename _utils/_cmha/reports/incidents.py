@@ -6,7 +6,7 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from _cmha.reports import entries
+from _cmha.reports import entries, time_away
 from _cmha.reports.entries import Entry
 from _cmha.util import ages, enumeration
 
@@ -22,7 +22,7 @@ def list_recent(oldest_first: Sequence[Entry]) -> list[Entry]:
 
 
 def _is_fault(entry: Entry) -> bool:
-    return bool(entry.get("is_fault")) or entry["kind"] == "loss"
+    return bool(entry.get("is_fault")) or (entry["kind"] == "loss" and not entry["ok"])
 
 
 def _is_recent(entry: Entry) -> bool:
@@ -81,8 +81,7 @@ def _tell_event(incident: Entry, resource: str) -> str:
 
 def _tell_outage(incident: Entry) -> str | None:
     seconds = incident["away_seconds"]
-    # across a cut, the lost host may have served until it was fenced, or throughout
-    if not seconds or incident.get("was_cut"):
+    if not seconds or time_away.may_have_served(incident):
         return None
     if incident["kind"] == "outage":  # it counts from the last sign of life, which is earlier
         return f"the service was back on {incident['to']} about {ages.span(seconds)} later"

@@ -22,6 +22,15 @@ _IN_OLDER_CAUSE = {
     LOST_HOSTS: re.compile(r"\bhosts? report(s|ed)? to \S+.*; missing: "),
 }
 
+# A pair's protection: a person's word; a device or watchdogs; a quorum device alone
+MANUAL, FENCING, QUORUM = "manual", "fencing", "quorum"
+
+# By so much a host's clock may differ from the master's
+SKEW_SECONDS = 120
+# An action whose end isn't stored is under way, or was killed. It is taken to last so long.
+_LONGEST_ACTION_SECONDS = 1800
+_LONGEST_PATCH_SECONDS = 4 * 3600
+
 _LONGEST_TEXT = 300
 LONGEST_LINE = 10_000
 _LARGEST_NUMBER = 1e11
@@ -52,6 +61,16 @@ class Alert:
     # Of the last of a series: for how many equal alerts it stands, and the time of the first of these
     count: int | None = None
     first: float | None = None
+    # Of the kinds ``node`` and ``fencing``: the pair's, when the master first got the alert
+    protection: str | None = None
+
+    def is_of_operation(self, *tasks: str) -> bool:
+        return self.kind == "resource" and self.of_service and self.task in tasks
+
+    @property
+    def is_found_running(self) -> bool:
+        """A journal has only the monitors that find what wasn't expected."""
+        return self.is_of_operation("monitor") and self.rc == 0 and self.text != "Cancelled"
 
     @property
     def told(self) -> Told:
@@ -95,6 +114,11 @@ class Action:
     @property
     def key(self) -> tuple[object, ...]:
         return (self.id,)
+
+    @property
+    def latest_end(self) -> float:
+        longest = _LONGEST_PATCH_SECONDS if self.kind == "patch" else _LONGEST_ACTION_SECONDS
+        return self.ended or self.time + longest
 
     def has_code(self, code: str) -> bool:
         if self.codes is None:
@@ -147,7 +171,7 @@ def from_journal(line: str, site: str, pair: dict[str, Any], host: str) -> Alert
     values = _decoded(line, alert_journal.VERSION)
     (teller,) = (node["name"] for node in pair["nodes"] if node["id"] == host)
     (peer,) = (node["name"] for node in pair["nodes"] if node["id"] != host)
-    known = {"teller": teller, "peer": peer, "of_service": False}
+    known = {"teller": teller, "peer": peer, "of_service": False, "protection": None}
     alert = Alert(**_checked(Alert, {**values, **known}))
     alert = replace(alert, node=teller) if alert.node == alert_journal.THIS_NODE else alert
     if alert.time > time.time() + _AHEAD_SECONDS:
@@ -158,7 +182,16 @@ def from_journal(line: str, site: str, pair: dict[str, Any], host: str) -> Alert
     is_here = (values.get("site", site), values.get("pair", pair["pair"])) == (site, pair["pair"])
     if not is_here or alert.node not in speaks_of.get(alert.kind, ()):
         return None
-    return replace(alert, of_service=alert.resource == pair["resource"])
+    protection = _name_protection(pair) if alert.kind in ("node", "fencing") else None
+    return replace(alert, of_service=alert.resource == pair["resource"], protection=protection)
+
+
+def _name_protection(pair: dict[str, Any]) -> str | None:
+    if pair.get("has_manual_fencing"):
+        return MANUAL
+    if pair.get("has_fence_devices") or pair.get("resets_without_quorum"):
+        return FENCING
+    return QUORUM if pair.get("device") or pair.get("qnetd") else None
 
 
 def _decoded(line: str | bytes, version: int) -> dict[str, Any]:

@@ -28,7 +28,7 @@ def test_nothing_of_the_settings_leaves_the_runner(master_of):
     known = (
         "pair role cluster_name nodes resource service port timeouts start_on_boot qnetd device "
         "wants_certificate has_fence_devices leaves_off clients ignored skipped pinned keep api_hosts "
-        "finds_device opens_firewall resets_without_quorum"
+        "finds_device opens_firewall resets_without_quorum has_manual_fencing"
     )
     assert set(site["pairs"][0]) == set(known.split())
 

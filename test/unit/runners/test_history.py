@@ -195,6 +195,21 @@ def test_status_tells_a_persons_failover_from_a_crashs(opts, file):
     assert times["last_unplanned_failover"] == crashed < times["last_failover"]
 
 
+@pytest.mark.parametrize("then", [[], [lost(NOW - 298, "cms1")]], ids=["by hand", "at a shutdown"])
+def test_a_move_without_a_fault_is_no_unplanned_failover(opts, then):
+    put_into_mine(opts, "h1", [operation(NOW - 300, "cms1", "stop")])
+    put_into_mine(opts, "h2", [*then, operation(NOW - 290, "cms2", "start")])
+    times = last_times(opts)
+    assert (bool(times["last_failover"]), times["last_unplanned_failover"]) == (True, None)
+
+
+def test_the_cache_of_an_earlier_release_is_built_anew(ask, opts, file):
+    put_into_mine(opts, "h2", crash(3000))
+    before, path = ask()["entries"], Path(f"{file}.cache")
+    path.write_text(json.dumps({**json.loads(path.read_text()), "version": 8, "entries": []}))
+    assert ask()["entries"] == before != []
+
+
 def test_status_knows_when_a_person_took_a_node_out(opts, file):
     store.add(str(file), by_ann("leave", 600, node="cms2"))
     assert last_times(opts)["left"] == {"cms2": time.strftime("%FT%TZ", time.gmtime(NOW - 600))}

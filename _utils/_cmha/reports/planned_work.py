@@ -1,0 +1,131 @@
+"""From a pair's records to the times in which it was paused, or a person kept its service stopped. Pure."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from _cmha.reports import holds
+from _cmha.reports.records import SKEW_SECONDS, Action, Alert
+
+
+class Pause(NamedTuple):
+    """Pacemaker manages nothing. ``until`` is infinite while it lasts."""
+
+    since: float
+    until: float
+
+    def covers(self, time: float) -> bool:
+        return self.since <= time < self.until
+
+
+class Standstill(NamedTuple):
+    """
+    The service is stopped, so nothing that happens to a host takes it down or moves it.
+
+    pause
+        That has stopped the service. Without one, a person has stopped it by hand.
+    node
+        Where the service is afterwards, if that is known.
+    """
+
+    since: float
+    until: float
+    pause: Action | None = None
+    node: str | None = None
+
+    @property
+    def began(self) -> float:
+        """A stop takes its time."""
+        return self.pause.time if self.pause else self.since
+
+    def covers(self, time: float) -> bool:
+        return self.since <= time < self.until
+
+
+def find_pauses(alerts: Sequence[Alert], actions: Sequence[Action]) -> list[Pause]:
+    """
+    Of records in their order. A pause may have been ended by hand, or at another master. Where Pacemaker is
+    at work again without a resume, nobody knows since when, and the pause excuses nothing.
+    """
+    at_work = [each.time for each in alerts if _shows_management(each, actions)]
+    pauses = []
+    for pause in (each for each in actions if each.kind == "pause"):
+        begun = pause.ended or pause.time
+        since = max([pause.time, *(each for each in at_work if each <= begun)])
+        managed = min((each for each in at_work if each > begun), default=math.inf)
+        until = _find_resumption(pause, actions)
+        if managed < until:
+            tries = _list_resumes(pause, actions, managed + SKEW_SECONDS)
+            until = min(managed, tries[-1].latest_end) if tries else since
+        pauses.append(Pause(since, until))
+    return pauses
+
+
+def find_standstills(
+    alerts: Sequence[Alert], actions: Sequence[Action], pauses: Sequence[Pause]
+) -> list[Standstill]:
+    """Of records in their order; the oldest first. No two of them overlap."""
+    found = [*_of_pauses(alerts, actions), *_of_holds(alerts, pauses)]
+    joined: list[Standstill] = []
+    for each in sorted(found, key=lambda each: each.since):
+        if not joined or each.since > joined[-1].until:
+            joined.append(each)
+        elif each.until > joined[-1].until:
+            joined[-1] = joined[-1]._replace(until=each.until, node=each.node)
+    return joined
+
+
+def _shows_management(alert: Alert, actions: Sequence[Action]) -> bool:
+    if alert.kind == "fencing":
+        is_ordered = any(it.fences and it.time <= alert.time <= it.latest_end for it in actions)
+        return bool(alert.rc) and not is_ordered
+    return alert.is_of_operation("start", "stop")
+
+
+def _list_resumes(pause: Action, actions: Sequence[Action], until: float) -> list[Action]:
+    return [each for each in actions if each.kind == "resume" and pause.time <= each.time <= until]
+
+
+def _find_resumption(pause: Action, actions: Sequence[Action]) -> float:
+    """A resume that has failed may have left the pair paused."""
+    resumes = _list_resumes(pause, actions, math.inf)
+    return min((each.latest_end for each in resumes if each.ok), default=math.inf)
+
+
+def _find_next_start(alerts: Sequence[Alert], since: float) -> float:
+    """By Pacemaker; or in a pause, where a probe or the host's watch tells of it."""
+    starts = (
+        each.time
+        for each in alerts
+        if each.is_of_operation("start")
+        or each.is_found_running
+        or each.kind == "back"
+        or (each.kind, each.task) == ("hold", "start")
+    )
+    return next((each for each in starts if each >= since), math.inf)
+
+
+def _of_pauses(alerts: Sequence[Alert], actions: Sequence[Action]) -> Iterator[Standstill]:
+    """Pacemaker sees no stop that a pause makes, so no alert tells of it."""
+    for pause in (each for each in actions if each.kind == "pause" and each.source):
+        since = pause.ended or pause.time
+        until = min(_find_resumption(pause, actions), _find_next_start(alerts, since))
+        yield Standstill(since, until, pause)
+
+
+def _of_holds(alerts: Sequence[Alert], pauses: Sequence[Pause]) -> Iterator[Standstill]:
+    for hold in holds.list_all(alerts):
+        end = hold.find_release(alerts)
+        if not end:
+            yield Standstill(hold.stop.time, math.inf)
+        elif (
+            end.kind == "back" or end.is_found_running or (end.kind, end.task) == ("hold", "start")
+        ):
+            yield Standstill(hold.stop.time, end.time, node=end.node)
+        elif resumed := [each.until for each in pauses if each.covers(end.time)]:
+            until = min(max(resumed), _find_next_start(alerts, end.time))
+            yield Standstill(hold.stop.time, until)
+        else:
+            yield Standstill(hold.stop.time, end.time, node=None if hold.lasts else hold.stop.node)
