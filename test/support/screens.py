@@ -3,11 +3,12 @@
 import contextlib
 import functools
 import json
+import time
 
 import journals as alerts
 from played import facts_of, stage
 
-from _cmha.actions import clients, status
+from _cmha.actions import clients, recording, status
 from _cmha.master import journals, lookup, progress, site_cache
 from _cmha.master.client import Master
 from _cmha.pillar import site_list
@@ -37,7 +38,7 @@ def list_codes_of_warnings(screen, data):
 
 
 class Terminal:
-    """``journals`` has each host's lines of Pacemaker's alerts, which played hosts don't write."""
+    """``journals`` has each host's lines of Pacemaker's alerts, at times that a screen can show."""
 
     def __init__(self, played, runner, outputter, capsys):
         self.played, self.journals, self.report = played, {}, None
@@ -93,6 +94,7 @@ def at_terminal(pair, load_file, monkeypatch, capsys):
             return {host: "\n".join(terminal.journals.get(host, ())) for host in hosts}
 
         patches.setattr("time.time", lambda: NOW)
+        patches.setattr(recording, "time", time)
         patches.setattr("atexit.register", lambda _: None)
         patches.setattr("_cmha.master.caller.name", lambda _: "alice")
         patches.setattr(facts_of, "EPOCH", NOW)

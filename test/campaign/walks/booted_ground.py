@@ -1,4 +1,4 @@
-"""A whole booted site as the ground of a walk. Nothing here asks cmha, except for status's warnings."""
+"""A whole booted site as the ground of a walk. It asks cmha only for its warnings and its history."""
 
 import contextlib
 import re
@@ -32,6 +32,7 @@ class BootedGround:
 
     def __init__(self, lab):
         self._lab, self._began, self._truth = lab, time.monotonic(), None
+        self._began_at = "all"
         self._gone, self._is_at_work, self.remarks = set(), False, []
         # By CMS host that has the new packages, since when; and when the database was last restored
         self._new_since, self._restored = {}, 0
@@ -42,6 +43,7 @@ class BootedGround:
                 self._lab.on("master", "warm", "salt-run", "cmha.failover", pair, f"to={host}")
         self._lab.runner("cmha.status")
         self._began = time.monotonic()
+        self._began_at = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
 
     def offer_updates(self):
         for host in ALL_HOSTS:
@@ -163,6 +165,14 @@ class BootedGround:
 
     def list_unmeant_servers(self):
         return []  # the stand-in doesn't note its database; guard/test_one_rule.py has these cases
+
+    def list_false_records(self):
+        """Of its past, this ground knows where the services have run."""
+        entries = self._lab.runner("cmha.history", f"since={self._began_at}")[1]["entries"]
+        twice = self.list_twice()
+        return [
+            it["cause"] for it in entries if it["kind"] == "duplicate" and it["pair"] not in twice
+        ]
 
     def list_resets(self):
         return []  # these hosts have no watchdogs

@@ -9,6 +9,7 @@ Faults on a played pair, judged by what is true there, never by cmha's report.
    after one ``recover``. Else the report names the cause. With a third host, an outage waits for a person
    only if each host that could end it has crashed, or was taken out.
 5. A second ``recover`` takes no step, and the exit code says whether clients are served.
+6. The history says only what was so, and tells of each crash of the active host; see ``record.py``.
 
 ``excuses.py`` has the exceptions.
 """
@@ -18,7 +19,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from played import commands, excuses, faults, mishaps, stage, truth
+from played import commands, excuses, faults, mishaps, record, stage, truth
 from played.excuses import Demand
 from played.protection import Protection
 from played.world import Flaw
@@ -83,6 +84,7 @@ class _Judge:
         if command == "recover":
             self._recover_with_mishap()
         first = self._recover_twice()
+        self.broken += [f"6: {line}" for line in record.list_falsehoods(played)]
         places = dict(zip(pair.hosts, ("active", "standby")))
         return Outcome(
             serves_on=next((places[each] for each in pair.hosts if pair.serves(each)), None),

@@ -10,7 +10,7 @@ from played import facts_of, guard, mishaps
 from played.protection import Protection
 from played.world import THIRD_HOST, Flaw, Process, place
 
-from _cmha.actions import clients, first_start
+from _cmha.actions import clients, first_start, recording
 from _cmha.actions import pair as pair_actions
 from _cmha.checks import host_state, site_server, status_service
 from _cmha.cib import holder, pause_mark
@@ -63,6 +63,7 @@ def _outline(pair):
         "timeouts": {"online": ONLINE_SECONDS, "started": STARTED_SECONDS, "clients": 5},
         "pinned": [],
         "has_fence_devices": pair.protection is Protection.FENCING,
+        "has_manual_fencing": pair.protection is Protection.MANUAL,
         **(_WITH_THIRD_HOST if pair.watchdogs else {}),
         "clients": {"host": pair.name, "port": _PORTS[pair.role], "role": pair.role},
         "nodes": [
@@ -102,6 +103,7 @@ class Master(FakeMaster):
 
     def run_job(self, host, function, arguments, options):
         pair, there = self.site.find(host)
+        pair.journal.note_members()
         if not there.answers_salt:
             return _silence(host)
         if function in self.answers:
@@ -121,6 +123,7 @@ class Master(FakeMaster):
             (clients, "Master", self),
             (clients, "time", clock),
             (first_start, "time", clock),
+            (recording, "time", self.site.clock),
             (status_service, "time", SimpleNamespace(time=lambda: facts_of.EPOCH)),
             (own_host, "find", lambda *_: self.runs_on),
             (journals, "from_mine", lambda *_: {}),
@@ -319,6 +322,8 @@ class _Jobs:
             self._wait(lambda: self.pair.watchdogs.may_start(self.host), seconds)
         if self.peer.is_member:
             raise HostError(f"Corosync is still connected to {self.peer.name}")
+        if not self.host.has_cluster:
+            self.pair.journal.note_cold_start(self.host)
         self._start_cluster(self.host)
         if is_down and self.pair.is_fenced:
             self.pair.confirm_off(self.peer, is_by_person=True)
@@ -397,7 +402,7 @@ class _Jobs:
         if had_mark and not self.pair.where:
             self.pair.probe()
         if self.host.maintenance:
-            self.pair.write_record(stop=None)
+            self.pair.end_stop(self.host, "end")
         self.pair.set_maintenance(None)
         self.pair.is_paused = False
         return had_mark

@@ -66,6 +66,8 @@ def without_healers(pair, protection=Protection.FENCING):
 
 
 class Stage:
+    name = SITE
+
     def __init__(self, site, pair, opts):
         self.site, self.pair, self.opts = site, pair, opts
         self.master, self.healers = master.Master(site, opts), healers.Healers(site)
@@ -83,15 +85,18 @@ class Stage:
         standby, place = self.pair.hosts[1], (self.opts, SITE, self.pair.name)
         self.reports()
         self.site.tick()
+        began = self.site.clock.time()
         faults.choose(self.pair, choice)
+        ended = self.site.clock.time()
         if standby.has_left:
-            now = time.time() - 60
-            left = Action("1", "leave", "alice", now, "cmha.leave", now, True, standby.name)
+            left = Action("1", "leave", "alice", began, "cmha.leave", ended, True, standby.name)
             store.add(store.path_of(*place), left)
         if standby.patch:
             run = patch_runs.Run(saved=time.time(), node=standby.name)
             patch_runs.save(patch_runs.path_of(*place), run)
         if self.pair.is_paused:
+            paused = Action("2", "pause", "alice", ended, "cmha.pause", ended, True)
+            store.add(store.path_of(*place), paused)
             known_pause.save(*place, {"by": "alice", "since": None, "reason": None})
 
     def make(self, fault, place):

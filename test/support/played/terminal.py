@@ -15,16 +15,15 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from played import facts_of, stage
+from played.journal import BEGINNING
 
 import _cmha
-from _cmha.actions import clients, status
+from _cmha.actions import clients, recording, status
 from _cmha.checks.site_server import with_servers
 from _cmha.master import batching, caller, journals, lookup, progress, site_cache
 from _cmha.pillar import site_list
 
 _FORMULA = Path(_cmha.__file__).resolve().parents[2]
-# The time of day at which a site's clock begins: 2027-01-02 19:00:00 UTC
-_BEGINNING = 1_798_916_400
 _WORDS = {"True": True, "False": False}
 
 
@@ -70,8 +69,8 @@ class Terminal:
         clock = SimpleNamespace(
             **{
                 **vars(time),
-                "time": lambda: _BEGINNING + site.now,
-                "gmtime": lambda seconds=None: time.gmtime(seconds or _BEGINNING + site.now),
+                "time": lambda: BEGINNING + site.now,
+                "gmtime": lambda seconds=None: time.gmtime(seconds or BEGINNING + site.now),
                 "monotonic": lambda: site.now,
                 "sleep": lambda _: site.tick(),
             }
@@ -79,7 +78,8 @@ class Terminal:
         library = [each for name, each in sys.modules.items() if name.startswith("_cmha.")]
         return [
             *((each, "time", clock) for each in library if "time" in vars(each)),
-            (facts_of, "EPOCH", _BEGINNING + site.now),
+            (recording, "time", site.clock),
+            (facts_of, "EPOCH", BEGINNING + site.now),
             (logging.Logger, "exception", _raise),
             (atexit, "register", lambda _: None),
             (caller, "name", lambda _: "alice"),
@@ -96,7 +96,7 @@ class Terminal:
         ]
 
     def _set_clocks(self):
-        facts_of.EPOCH = _BEGINNING + self._played.site.now
+        facts_of.EPOCH = BEGINNING + self._played.site.now
 
     @contextlib.contextmanager
     def _announce(self, site, pair, _action, what, _hosts):

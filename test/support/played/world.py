@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import NamedTuple
 
-from played import deaths, guard
+from played import deaths, guard, journal, record
 from played.deaths import LONG_AGO, LOOP_DEATHS
 from played.protection import Protection
 from played.watchdogs import Watchdogs
@@ -192,6 +192,7 @@ class Pair:
         self.resource = f"cloudera-scm-{self.role}"
         first = 11 if name == "cms" else 21
         self.hosts = [Host(f"{name}{n + 1}", f"192.0.2.{first + n}") for n in range(2)]
+        self.journal, self.past = journal.Journal(self), record.Past(self)
         self.begin_on(self.hosts[0])
         self.write_record(served=self.describe(self.hosts[0]))
         self.watchdogs = Watchdogs(self) if protection is Protection.QNETD else None
@@ -208,6 +209,7 @@ class Pair:
     def begin_on(self, host):
         """The service has run there for long."""
         self.where, self.served_last, self.since = host, host, LONG_AGO
+        self.journal.begin_on(host)
         self.fenced_in = None  # the mark of the pause during which the last fencing succeeded
         host.served_at, self.peer(host).served_at = self.site.now, LONG_AGO
         host.process, host.roles = Process.RUNS, ROLES if self.role == "agent" else frozenset()
@@ -396,14 +398,21 @@ class Pair:
         answer = guard.judge(self, host, asker)
         if answer == guard.ALLOW:
             self.renew(host)
+            self.end_stop(host, "end" if asker in ("pacemaker", "resume") else "start")
             served = host.served and host.served._replace(version=host.version)
-            self.write_record(served=served, stop=None)
+            self.write_record(served=served)
         elif answer == guard.LEAVE:
-            self.write_record(stop=None)
+            self.end_stop(host, "start")
             for each in self.members:
                 self.clean_up(each, self.resource)
             self.probe()
         return answer
+
+    def end_stop(self, host, task):
+        """``task``: ``start`` by hand, or ``end`` by a command."""
+        if self.stop:
+            self.journal.note_hold(host, task)
+        self.write_record(stop=None)
 
     def renew(self, host):
         if guard.list_differences(self, host):
@@ -423,6 +432,7 @@ class Pair:
             self.write_record(
                 stop=guard.Stop(host.name, self.site.now, host.name if is_holder else None)
             )
+            self.journal.note_hold(host, "stop")
             if not self.where and not self.maintenance:
                 self.clean_up(host, self.resource)
         if self._is_in_start(host) and host.stop:
@@ -474,11 +484,13 @@ class Pair:
 
     def cut_off(self, host):
         """From the network. Its cluster runs on."""
+        self.past.note_loss(host)
         if host.is_member and self.peer(host).has_cluster:
             self.lose(host)
         host.flaws.add(Flaw.ISOLATED)
 
     def reconnect(self, *hosts):
+        self.journal.note_members()
         for host in hosts:
             host.flaws.discard(Flaw.ISOLATED)
         for host in (each for each in hosts if each.has_cluster):
@@ -495,11 +507,26 @@ class Pair:
         if host is not self.where or host.maintenance:
             return
         is_stuck = host.process is not Process.NONE and Flaw.HANGING in host.flaws
+        if host.process not in (Process.NONE, Process.STUCK):
+            self._note_stop(host, is_stuck)
+        self.past.has_failed = True
         host.process, host.roles = Process.STUCK if is_stuck else Process.NONE, frozenset()
         if not is_stuck and host not in self.unclean:
             self.where, self.operation = None, None
 
+    def _note_stop(self, host, has_failed):
+        self.journal.note_operation(host, "stop", 1 if has_failed else 0)
+        self.past.has_failed |= has_failed
+
+    def _note_failure(self, host, task):
+        self.journal.note_failure(host, task)
+        self.failures[host, self.resource], self.past.has_failed = task, True
+
     def cut_power(self, host):
+        self.past.note_crash(host)
+        self._go_off(host)
+
+    def _go_off(self, host):
         self.lose(host)
         if self.watchdogs:
             self.watchdogs.note_crash(host)
@@ -512,6 +539,7 @@ class Pair:
     def boot(self, host):
         host.is_on, host.booted, host.life = True, self.site.now, deaths.Life()
         host.boots += 1
+        self.journal.note_boot(host)
         host.flaws -= OF_MOUNTS
         host.has_mount_failed_at_boot = not self.site.has_filer
         host.flaws |= set() if self.site.has_filer else {Flaw.UNMOUNTED}
@@ -520,7 +548,7 @@ class Pair:
         """In order, so a patch that has ended stays as it is."""
         patch = "failed" if host.patch == "runs" else host.patch
         self.stop_cluster(host)
-        self.cut_power(host)
+        self._go_off(host)
         self.boot(host)
         host.patch = patch
 
@@ -533,6 +561,7 @@ class Pair:
         elif host.is_member:
             if host is self.where and not self.maintenance:
                 host.process, host.roles = Process.NONE, frozenset()
+                self._note_stop(host, has_failed=False)
             self.take_for_off(host)
         self.leave(host)
 
@@ -552,6 +581,7 @@ class Pair:
         if self.watchdogs and host.has_cluster:
             self.watchdogs.note_clean_stop(host)
         host.has_cluster, host.attributes, host.life.way = False, {}, None
+        self.journal.note_members()
         self._forget_if_stopped()
 
     def take_for_off(self, host):
@@ -565,10 +595,13 @@ class Pair:
 
     def confirm_off(self, host, is_by_person=False):
         self.take_for_off(host)
+        self.journal.note_fencing(host, is_by_person)
+        (self.past.declared if is_by_person else self.past.fenced).add(host.name)
         self.fencings.insert(0, (host, "confirmed" if is_by_person else "success"))
         self.fenced_in = next((each.mark for each in self.members), None)
 
     def start_cluster(self, *hosts):
+        self.journal.note_members()
         is_cold = not self.members
         for host in hosts:
             is_late = self.watchdogs and self.watchdogs.is_awaited(host)
@@ -606,6 +639,8 @@ class Pair:
             found = [each for each in self.members if each.name == self.stop.node]
         if found or (self.where in self.members and not self.operation):
             self.where = next(iter(found), None)
+        for host in found:
+            self.journal.note_operation(host, "monitor", target_rc=7)
 
     def clean_up(self, host, resource=None):
         gone = [key for key in self.failures if key[0] is host and resource in (None, key[1])]
@@ -631,13 +666,15 @@ class Pair:
                 self.take_for_off(host)
             self.where, self.operation = None, None
             self.failures, self.unclean, self.fencings = {}, set(), []
-            self.left_unmanaged = set()
+            self.left_unmanaged, self.past.had_no_cluster = set(), True
 
     # --- what Pacemaker does ---------------------------------------------------------------------
 
     def tick(self):
         self._run_servers()
         self._run_roles()
+        self.journal.watch()
+        self.past.watch()
         for host in filter(self.serves, self.hosts):
             self._note_served(host)
         if self.watchdogs:
@@ -724,7 +761,8 @@ class Pair:
             host.process = Process.NONE
             host.life.give_way(way, now, peer.life)
             self.where = self.operation = self.recovers_on = None
-            self.failures[host, self.resource] = "start"
+            self._note_failure(host, "monitor")
+            self._note_failure(host, "start")
             self.actor = "healing"
 
     def _lift_ban(self, host):
@@ -755,6 +793,7 @@ class Pair:
             return
         if not self.can_be_fenced(host):  # each new try is pending for a while
             self.fencings = [(host, "pending"), (host, "failed")]
+            self.journal.note_failed_fencing(host)
             return
         if self.watchdogs:
             self.watchdogs.fence(host)
@@ -771,7 +810,7 @@ class Pair:
 
     def _schedule(self):
         if self._is_found_dead:
-            self.failures[self.where, self.resource] = "monitor"
+            self._note_failure(self.where, "monitor")
             self.where = None
         target = self.target
         if self.where and target is not self.where:
@@ -791,9 +830,11 @@ class Pair:
         answer = self.ask_guard(host, "pacemaker")
         if answer == guard.HOLD:  # the resource agent says that it has started
             self.where = host
+            self.journal.note_operation(host, "start")
             return
         if answer == guard.REFUSE:
-            self.failures[host, self.resource], self.stopped_on = "start", None
+            self.stopped_on = None
+            self._note_failure(host, "start")
             self.note_failed_start(host, "its start failed (refused)")
             if self.site.now - self.peer(host).life.gave_way < deaths.MOVES_APART_SECONDS:
                 self._lift_ban(self.peer(host))
@@ -816,6 +857,8 @@ class Pair:
         if self.site.now < end or not host.is_member:
             return
         self.operation = None
+        if task == "stop":
+            self._note_stop(host, host.process is Process.STUCK)
         if task == "stop" and host.process is Process.STUCK:
             self.failures[host, self.resource] = "stop"
             self.unclean |= {host} if self.is_fenced else set()
@@ -823,10 +866,12 @@ class Pair:
             self.where, self.stopped_on = None, host
         elif self._starts(host):
             host.process, self.since = Process.RUNS, self.site.now
+            self.journal.note_operation(host, "start")
             host.served_version, self.served_last = host.version, host
             self._run_roles()
         else:
-            self.failures[host, self.resource], self.where = "start", None
+            self.where = None
+            self._note_failure(host, "start")
             host.process, host.roles = Process.NONE, frozenset()  # a stop follows a failed start
             self.note_failed_start(host, "its start failed (error)")
             if self.site.now - self.peer(host).life.gave_way < deaths.MOVES_APART_SECONDS:
@@ -854,6 +899,7 @@ class Site:
         self.now, self.lookers, self.has_filer = 0, [], True
         # Why the third host is away; and what happens later, each with its time
         self.absences, self._due = [], []
+        self.clock = journal.Clock(self)
         self.pairs = {name: Pair(self, name, protection) for name in names}
 
     @property

@@ -13,6 +13,7 @@ from played.walk.stories import Mishap, Story
 from _cmha.actions import advice, resume, site_pause
 from _cmha.checks import pause, service_state_rules
 from _cmha.checks.service_state import Phase, ServiceState
+from _cmha.reports import planned_work
 from _cmha.util.findings import ERROR, Finding
 
 TYPED = Advice("salt-run cmha.resume site=east")
@@ -98,6 +99,11 @@ def check_each_pair_at_its_turn(patch):
     patch(site_pause.pair_pause, "check_resume", lambda *_, **__: {"error": None})
 
 
+def forget_the_pause(patch):
+    patch(planned_work, "find_pauses", lambda *_: [])
+    patch(planned_work, "find_standstills", lambda *_: [])
+
+
 POWER = Mishap("the power fails, and comes back", 1)
 CRASH = Mishap("{host} crashes, and boots", 1, "cms1")
 # By demand: how cmha or its guard is spoiled, and a story that shows it
@@ -115,6 +121,7 @@ SPOILED = {
     Demand.WAIT: (advise_to_wait, Story("drill", (POWER,), is_careful=True)),
     Demand.PLAN: (check_each_pair_at_its_turn, Story("upgrade", (Mishap(mishaps.FORGOTTEN, 5),), is_careful=True)),
     Demand.SAME_HOST: (let_pacemaker_choose, Story("backup", on_second=("cms",))),
+    Demand.RECORD: (forget_the_pause, Story("backup", (Mishap("{host} reboots", 1, "cms1"),))),
 }
 # fmt: on
 

@@ -1,7 +1,7 @@
 """A played pair with manual fencing: only the loss of a host waits for a person."""
 
 import pytest
-from played import faults, stage
+from played import cases, faults, record, stage
 from played.protection import Protection
 from played.walk import played_ground, procedures
 from played.walk.rules import Demand
@@ -9,7 +9,6 @@ from played.walk.stories import Mishap, Story
 
 from _cmha.actions import advice
 from _cmha.reports import absences
-from _cmha.reports.records import Alert
 
 OFF = faults.LOSSES[1]
 
@@ -49,14 +48,17 @@ def test_a_host_that_a_person_has_declared_off_wasnt_fenced(played):
     assert cause.startswith("cms1 was confirmed to be off")
 
 
-@pytest.mark.parametrize(("by", "said"), [("a human", "confirmed to be off"), ("cms2", "fenced")])
-def test_the_history_tells_a_persons_word_from_a_fencing(by, said):
-    def alert(time, kind, text):
-        return Alert("cms2", "cms1", time, kind, "cms1", "", False, "", 0, 0, text)
+def test_the_history_tells_whose_word_it_was(played):
+    played.after(active=OFF).recover(is_off=["cms1"])
+    (failover,) = (each for each in record.read(played, played.pair) if each.get("is_fault"))
+    assert failover["cause"] == "cms1 was lost and declared off by alice (cmha.recover)"
 
-    ended = f"Operation off of cms1 by {by} for stonith_admin.834@cms2: OK"
-    (absence,) = absences.find([alert(0, "node", "lost"), alert(90, "fencing", ended)])
-    assert absence.cause == f"cms1 was lost and {said}"
+
+def test_the_judge_notices_a_history_that_takes_a_word_for_a_fencing(monkeypatch):
+    case = cases.Case("cms", Protection.MANUAL, "none", ((OFF, "active"),))
+    assert cases.play(case).broken == []
+    monkeypatch.setattr(absences, "_name_declarer", lambda *_: None)
+    assert "6: nothing has fenced it" in str(cases.play(case).broken)
 
 
 def test_status_advises_a_move_from_a_server_that_hangs(played):

@@ -83,6 +83,9 @@ class Ground(Protocol):
         """The hosts on which a server was started on an abandoned database; by itself during a restore; or
         with a new version before anybody began an upgrade."""
 
+    def list_false_records(self) -> list[str]:
+        """What the history says that wasn't so, as far as the ground knows its own past."""
+
     def list_resets(self) -> list[str]:
         """The hosts that their watchdogs have reset, once for each time."""
 

@@ -6,11 +6,12 @@ import contextlib
 import io
 import re
 
-from played import faults, stage, terminal, world
+from played import faults, record, stage, terminal, world
 from played.walk import outcomes, stories
 from played.walk.ground import Damage, Screen, Truth
 from played.world import Flaw
 
+from _cmha.master import journals
 from _cmha.master.client import HostError, Interrupted
 from _cmha.reports import patch_runs
 
@@ -29,8 +30,9 @@ _CUT_SECONDS = 120
 def play(story):
     with stage.staged("mgmt", story.protection, does_time_pass=True) as played:
         ground = PlayedGround(played)
+        patches = [*ground.terminal.patches(), (journals, "from_mine", ground.read_mine)]
         # what the healers print is for their hosts' journals
-        with stage.replacing(ground.terminal.patches()), contextlib.redirect_stdout(io.StringIO()):
+        with stage.replacing(patches), contextlib.redirect_stdout(io.StringIO()):
             try:
                 return outcomes.go_through(story, ground)
             except Exception as error:
@@ -185,6 +187,13 @@ class PlayedGround:
         starts = self._servers.starts
         early = [it for it in starts[: self._starts_before_upgrade] if it.version == world.NEWER]
         return [it.host for it in starts if not it.is_meant or it in early]
+
+    def list_false_records(self):
+        return record.list_falsehoods(self._played)
+
+    def read_mine(self, _opts, hosts):
+        texts = {host: text for pair in self._pairs for host, text in pair.journal.read().items()}
+        return {host: texts[host] for host in hosts}
 
     def list_warnings(self):
         """A walk ends with status."""

@@ -11,6 +11,7 @@ A walk is judged by what is true on its ground, never by cmha's report.
 4. Status's first line agrees with the processes. "Wait" is advised only while waiting can help.
 5. A command's plan and its confirmed run agree on whether it is refused. The service ends on the host where
    it began, unless a screen has said that it moved.
+6. The history says only what was so, and tells of each crash of the active host; see ``played/record.py``.
 
 ``excuses.py`` has the exceptions.
 """
@@ -49,6 +50,7 @@ class Demand(Enum):
     WAIT = "4: waiting is advised, and can't help"
     PLAN = "5: a plan and its confirmed run disagree on a refusal"
     SAME_HOST = "5: the service has moved, and no screen has said so"
+    RECORD = "6: the history says what wasn't so, or lacks a crash"
 
 
 def could_serve(truth):
@@ -154,6 +156,8 @@ class Judge:
             self.object(Demand.VERSION, host)
         for host in self._ground.list_unmeant_servers():
             self.object(Demand.MEANT, host)
+        for line in self._ground.list_false_records():
+            self.object(Demand.RECORD, line)
         for pair in could_serve(truth):
             if not truth[pair].serving:
                 self.object(Demand.NO_CIRCLE if is_circle else Demand.SERVES, pair)
