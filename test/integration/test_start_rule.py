@@ -248,6 +248,42 @@ def test_a_file_that_has_changed_since_the_start_is_not_what_the_service_serves_
     assert "db-name=scm" in read(host, record.SERVED)
 
 
+PLAIN_MARK = pause_mark.encode("ann", "", "a restore")
+# The CIB's states and properties, and what else is wrong with cms1
+REFUSED_IN_A_PAUSE = {
+    "the service was stopped": (("started", "stopped"), {"cmha_pause": MARK}, None),
+    "the peer is the holder": (("stopped", "started"), {"cmha_pause": holder.put(PLAIN_MARK, "cms2")}, None),
+    "the peer has the service": (("stopped", "started"), {}, None),
+    "both hosts have the service": (("started", "started"), {}, None),
+    "the peer is lost": (("stopped", "lost"), {"stonith_enabled": "true"}, None),
+    "no host has the service": (("stopped", "stopped"), {}, None),
+    "a stop by hand holds": (("started", "stopped"), {"cmha_stopped": STOP}, None),
+    "another version": (("started", "stopped"), {}, lambda host: install(host, NEW)),
+    "the host is outside its cluster": (("started", "stopped"), {}, Host.boot),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("case", REFUSED_IN_A_PAUSE)
+def test_a_refusal_in_a_pause_names_it_with_its_reason_and_its_resume(host, case):
+    states, properties, spoil = REFUSED_IN_A_PAUSE[case]
+    with_record(host, *states, **{**PAUSE, "cmha_pause": PLAIN_MARK, **properties})
+    if spoil:
+        spoil(host)
+    assert ask_as(host, "systemd") == REFUSES
+    said = host.journal
+    assert (said.count("ann has paused the pair (a restore)"), said.count("cmha.resume")) == (
+        1,
+        1,
+    ), said
+    for wrong in ("cmha.pause", "cmha.failover", "start it there", "systemctl start"):
+        assert wrong not in said
+
+
+def test_the_mark_of_a_pause_that_has_ended_is_not_named(host):
+    with_record(host, "stopped", "started", cmha_pause=PLAIN_MARK)
+    assert (host.ask(), "pause" in host.journal) == (REFUSES, False)
+
+
 def test_after_a_pause_that_stops_only_its_resume_starts(host):
     with_record(host, "started", "stopped", **PAUSE)
     answers = [ask_as(host, each) for each in ("package", "systemd", "pacemaker", "person")]

@@ -259,6 +259,8 @@ class _Tools:
         """What the start guard reads of it. test_start_guard.py has the real one."""
         pair = self.pair
         properties = {**pair.record, "maintenance-mode": "true" if pair.is_paused else "false"}
+        if pair.is_paused:
+            properties["cmha-pause"] = "version=1&amp;by=ann&amp;since=&amp;reason=a%20restore"
         tags = ["cmha-start-guard", *(["cmha-hold"] if pair.holds else [])]
         return (
             '<cib have-quorum="1">',

@@ -38,7 +38,7 @@ answer_stop() { # by a person or a package, of the unit $1
     elif ! has_tag cmha-hold || ! begin_stop "$1"; then
         is_in_maintenance || tell_of_pause "$1" "Pacemaker will start $SERVICE again when its monitor finds the service stopped."
     else
-        tell_terminals "$1 stays stopped on both hosts, also after a reboot or a crash." \
+        tell_of_stop "$1 stays stopped on both hosts, also after a reboot or a crash." \
             "To start it again, run this on $NODE: systemctl start $SERVICE"
         hold_here
     fi
@@ -55,7 +55,7 @@ runs_on_peer() {
 
 describe_service_on_peer() {
     if is_in_maintenance; then
-        echo "The pair is paused. If $SERVICE runs on $PEER, it keeps running there."
+        echo "If $SERVICE runs on $PEER, it keeps running there."
     elif is_placed_on "$PEER"; then
         echo "$SERVICE runs on $PEER, and keeps running."
     else
@@ -78,7 +78,7 @@ begin_stop() { # of the unit $1
 
 repeat_stop() { # the stop of the agent counts before that of its supervisor
     if ! was_stopped_here; then
-        tell_terminals "$(describe_stop), and stays stopped."
+        tell_of_stop "$(describe_stop), and stays stopped."
     elif [ "$1" = "$SERVICE" ] && [ "$(field unit "$stopped")" != "$1" ]; then
         write_property cmha-stopped "$(say "$stopped" | sed "s/ unit=[^ ]*/ unit=$1/")"
     fi
@@ -101,7 +101,15 @@ hold_here() {
 # After the line $2, at the stop of the unit $1. That of the supervisor may stop the agent too, and one message is enough.
 tell_of_pause() {
     if [ "$1" = "$SERVICE" ] || ! has_listed_job "$SERVICE" stop; then
-        tell_terminals "$2" "To keep the service stopped on both hosts, as for a restore, run this on the Salt master: $PAUSE stop=True confirm=True"
+        tell_of_stop "$2" "To keep the service stopped on both hosts, as for a restore, run this on the Salt master: $PAUSE stop=True confirm=True"
+    fi
+}
+
+tell_of_stop() { # the line $1, and the advice that follows. In a pause, its resume takes the place of that.
+    if [ -n "$pause" ]; then
+        tell_terminals "$1" "$(describe_pause). $(advise_resume)"
+    else
+        tell_terminals "$@"
     fi
 }
 

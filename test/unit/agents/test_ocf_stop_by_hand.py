@@ -194,7 +194,19 @@ def test_a_stop_on_the_standby_says_what_the_service_does_on_the_other_host(pair
     pair.first.systemctl("start")
     assert "runs on a, and keeps running" in say()
     pair.is_paused = True
-    assert "paused" in say()
+    assert "keeps running there" in say()
+
+
+@pytest.mark.parametrize("stops", [["first"], ["second"], ["first", "second"]], ids=" and ".join)
+def test_a_stop_in_a_pause_is_told_the_pause_and_its_resume(pair, stops):
+    pair.is_paused = True
+    for name in stops:
+        host = getattr(pair, name)
+        host.terminals.clear()
+        host.systemctl("stop")
+    said = " ".join(host.terminals)
+    assert all(each in said for each in ("ann has paused the pair (a restore)", "cmha.resume"))
+    assert "cmha.pause" not in said
 
 
 def test_a_stop_on_the_standby_of_a_lost_host_holds(pair):
