@@ -50,11 +50,11 @@ def agent_port(pillar: Any, minion_id: str, port: int) -> int | None:
     """
     usual = _USUAL_AGENT_PORT if port in _USUAL_PORTS else None
     try:
-        said = pillar["agent_port"]
+        said = int(pillar["agent_port"])
         pairs = pillar["pairs"].values()
         is_server = any(pair["role"] == "server" and minion_id in pair["nodes"] for pair in pairs)
-        return (int(said) or None) if is_server else usual
-    except (AttributeError, KeyError, TypeError, ValueError):
+        return (said or None) if is_server and 0 <= said < 2**16 else usual
+    except (AttributeError, KeyError, OverflowError, TypeError, ValueError):
         return usual
 
 

@@ -13,8 +13,10 @@ import yaml
 from everything import EVERYTHING
 from pillars import IPMI, OF_CMS, with_
 
+from _cmha.cloudera import http_check
 from _cmha.fencing import passwords
-from _cmha.pillar import site, site_list, spelling
+from _cmha.master import pillar_cache
+from _cmha.pillar import corosync_conflicts, site, site_list, spelling
 from _cmha.util.errors import SiteError
 
 EXAMPLES = int(os.environ.get("CMHA_FUZZ", "200"))
@@ -32,12 +34,14 @@ COLLECTIONS = [
     "!!omap [a: {}]",
     "&a [*a, {}]",
 ]
+PORTS = {None, *range(1, 2**16)}
 EMPTY = ["[]", "{}", "!!set {}"]
 
 
 def with_secrets():
     api = {"url": "https://cms:7183", "username": "u", "password": "p", "ca_file": "/ca"}
-    return copy.deepcopy({**with_(OF_CMS, IPMI), "api": api, "corosync": {"authkey": KEY}})
+    more = {"api": api, "corosync": {"authkey": KEY}, "agent_port": 7182}
+    return copy.deepcopy({**with_(OF_CMS, IPMI), **more})
 
 
 def pillars():
@@ -81,6 +85,10 @@ def spoiled(pillar, dice):
 def check(pillar, site_model, defaults):
     """What the hosts and the master do with a pillar."""
     site.digest(pillar)
+    site.of_host(pillar, "cms1")
+    corosync_conflicts.beside({"cmha": pillar})
+    set(pillar_cache.named([pillar]))
+    assert http_check.agent_port(pillar, "cms1", 7180) in PORTS
     _, _, errors = site_list.read({"cms1": pillar}, defaults)
     assert "internal-error" not in [each.code for each in errors]
     try:
@@ -104,7 +112,7 @@ def test_no_value_crashes_the_check(site_model, defaults):
 
 
 @pytest.mark.parametrize(
-    "text", ["!!binary gA==", "2027-01-05", "!!set {a}", "0x" + "f" * 5000], ids=len
+    "text", ["!!binary gA==", "2027-01-05", "!!set {a}", ".inf", "-1", "0x" + "f" * 5000], ids=len
 )
 def test_no_place_of_a_small_pillar_is_left_to_chance(site_model, defaults, text):
     pillar = with_secrets()
@@ -112,6 +120,15 @@ def test_no_place_of_a_small_pillar_is_left_to_chance(site_model, defaults, text
         before, place[key] = place[key], yaml.safe_load(text)
         check(pillar, site_model, defaults)
         place[key] = before
+
+
+def test_the_whole_pillar_may_be_any_value(site_model):
+    for seed in range(EXAMPLES):
+        dice = random.Random(seed)
+        pillar = draw(dice, dice.choice([["{}"], COLLECTIONS]))
+        site.digest(pillar)
+        with pytest.raises(SiteError, match="^pillar cmha"):
+            site_model(site.of_host(pillar, "cms1"))
 
 
 def test_a_key_with_the_tag_binary_gets_one_line(site_model):
