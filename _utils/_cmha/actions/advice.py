@@ -76,7 +76,7 @@ def advise(
         report["outlook"] += notes
         word = ask_for_word(site, _list_lost(troubled))
         _put(report, [_advised(each, report, plan, advice, word) for each in report["findings"]])
-        report["brief"] = brief.summarize(pair, report, notes)
+        report["brief"] = brief.summarize(pair, report, notes, advice)
     return advice or _how_to_build(site, pairs, is_everything)
 
 

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from _cmha.checks import service_state, standby, status_pause, unbuilt
+from _cmha.checks import brief_starts, service_state, standby, status_pause, unbuilt
 from _cmha.checks.outlook import FAILURES
 from _cmha.checks.service_state import Phase
 from _cmha.util.findings import Finding, lines
@@ -36,22 +36,29 @@ _BEFORE_THE_BUILD = frozenset(("pillar-invalid", "service-state-unknown"))
 _OUTAGE = frozenset(("service-stopped", "client-address-not-served"))
 
 
-def summarize(pair: Pair, report: Report, notes: Sequence[str] = ()) -> dict[str, Any]:
-    """The field ``brief`` of a report. ``notes`` are the lines of its outlook that ask for a person."""
-    findings = select(pair, report)
+def summarize(
+    pair: Pair, report: Report, notes: Sequence[str] = (), then: str | None = None
+) -> dict[str, Any]:
+    """
+    The field ``brief`` of a report. ``notes`` are the lines of its outlook that ask for a person, and
+    ``then`` is the site's next command.
+    """
+    findings = select(pair, report, then)
     outlook = report["outlook"]
     if unbuilt.is_new_pair(report):
         outlook = []
     elif _is_down_for_known_causes(report):
         outlook = [*_of_healing(report), *notes]
+    findings, outlook = brief_starts.fold_drill(findings, outlook, report)
     return {"findings": findings, "problems": lines(findings), "outlook": outlook}
 
 
-def select(pair: Pair, report: Report) -> list[Finding]:
+def select(pair: Pair, report: Report, then: str | None = None) -> list[Finding]:
     if unbuilt.is_new_pair(report):
         return _merge([each for each in report["findings"] if each.code in _BEFORE_THE_BUILD])
     faults = _list_faults(report)
     told = [each for each in report["findings"] if not _follows(each, pair, report)]
+    told = brief_starts.fold(told, report, then)
     if _is_stopped_in_pause(report) and any(each.code in status_pause.GONE for each in told):
         told = [each for each in told if each.code != "paused"]  # that finding names the pause
     urgent = [each for each in told if each.code in _URGENT]

@@ -265,6 +265,8 @@ def _forecast(pair, host):
         code, why = "node-not-online", [f"{peer.name} is offline"]
     elif lacks_vote(pair, peer):
         code, why = "survivor-has-no-quorum", [_NO_QUORUM]
+    elif pair.failures.get((peer, pair.resource)) == "start":
+        code, why = "resource-failed", [f"{pair.resource} has failed on {peer.name}"]
     elif not place(pair.candidates([peer]), None):
         code, why = "failover-blocked", [f"Pacemaker keeps it from {peer.name}"]
     findings = [{"code": code, "text": each, "advice": None, "subject": None} for each in why]

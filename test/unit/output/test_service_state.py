@@ -5,7 +5,7 @@ import pytest
 from status_reports import NOW, PAIR, PAUSE, RESOURCE, _silence, report, view
 from wording import has_facts
 
-from _cmha.checks import recovery, situation, status
+from _cmha.checks import brief, recovery, situation, status
 from _cmha.checks.recovery import Kind
 
 CMS1, CMS2 = (node["id"] for node in PAIR["nodes"])
@@ -124,6 +124,14 @@ def test_a_first_start_that_is_repeated_gets_its_count_and_both_ways_on(screen):
     ways = "cmha.resume site=east confirm=True … cmha.pause site=east stop=True confirm=True"
     assert has_facts(shown, f"failed 7 times … keeps restarting … {ways}")
     assert "wait" not in shown
+
+
+def test_a_first_start_that_has_failed_is_told_once():
+    holder = silent_server(restarts=7, mark=UPGRADE)
+    holder["life"].update(deaths=7, died=NOW - 6)
+    judged = judge(holder, paused())
+    assert {"paused", "crash-loop"} <= {each.code for each in judged["findings"]}
+    assert [each.code for each in brief.select(PLACE, judged)] == ["first-start-failed"]
 
 
 @pytest.mark.parametrize(
