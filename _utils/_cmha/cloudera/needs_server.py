@@ -93,12 +93,13 @@ def find_files(host: HostFiles) -> dict[str, File]:
 
 
 def find_fault_of_defaults(host: HostFiles) -> str | None:
-    if _has_windows_line_ends(host):
-        is_fatal = _is_broken_by_line_ends(host)
+    text = (host.read(DEFAULTS, regular_file.SETTINGS_BYTES) or b"").decode(errors="replace")
+    if _has_windows_line_ends(text):
+        is_fatal = _is_broken_by_line_ends(text, read_database(host))
         return f"{WINDOWS_LINE_ENDS} that break it" if is_fatal else WINDOWS_LINE_ENDS
-    if _has_syntax_error(host.settings(DEFAULTS)):
+    if _has_syntax_error(text):
         return "has a syntax error"
-    words = java_words.read(java_options.split_variables(read_variables(host)))
+    words = java_words.read(java_options.split_variables(_parse_variables(text)))
     options = (each.text for each in words if each.name)
     sizes = (each for each in options if re.fullmatch(r"-Xm[sx][\w.]+", each))
     wrong = next((each for each in sizes if not re.fullmatch(r"\d+[kmgt]?", each[4:], re.I)), None)
@@ -112,24 +113,19 @@ def _has_syntax_error(script: str) -> bool:
     return only_parse(input=script.encode()).returncode != 0
 
 
-def _has_windows_line_ends(host: HostFiles) -> bool:
+def _has_windows_line_ends(text: str) -> bool:
     """Of the defaults file. In a comment they do no harm."""
-    return re.search(r"^[^#\n]*\r$", _read_raw_defaults(host), re.M) is not None
+    return re.search(r"^[^#\n]*\r$", text, re.M) is not None
 
 
-def _is_broken_by_line_ends(host: HostFiles) -> bool:
+def _is_broken_by_line_ends(text: str, named: Database | None) -> bool:
     """To the shell, a carriage return is a letter of the line's last word."""
-    text = _read_raw_defaults(host)
-    variables, named = shell_variables.parse(text), read_database(host)
+    variables = shell_variables.parse(text)
     options = [each for each in java_options.split(text) if not each.startswith("-D")]
     listed = variables.get("CMF_JDBC_DRIVER_JAR", "").split(":")
     jars = [each for each in listed if named and named.get("type", "") in each]
     words = (*options, *jars, variables.get("JAVA_HOME", ""))
     return _has_syntax_error(text) or any("\r" in each for each in words)
-
-
-def _read_raw_defaults(host: HostFiles) -> str:
-    return (host.read(DEFAULTS, regular_file.SETTINGS_BYTES) or b"").decode(errors="replace")
 
 
 def find_auto_tls_files(host: HostFiles) -> dict[str, File]:
@@ -195,10 +191,14 @@ def resolve_database(host: HostFiles) -> list[str]:
 
 
 def read_variables(host: HostFiles) -> dict[str, str]:
+    return _parse_variables(host.settings(DEFAULTS))
+
+
+def _parse_variables(text: str) -> dict[str, str]:
     """After a misplaced quote, a path would take in the next command, which may have a password."""
     return {
         name: _NEXT_COMMAND.sub("", value) if name in _PATH_VARIABLES else value
-        for name, value in shell_variables.parse(host.settings(DEFAULTS)).items()
+        for name, value in shell_variables.parse(text).items()
     }
 
 
