@@ -23,6 +23,12 @@ PRELUDE = f"""
     old() {{ sql localhost 7432 "$@"; }}
     new() {{ sql {NEW_DATABASE} 5432 "$@"; }}
     start() {{ as_owner pg_ctl -s -D /world/sql/$1 -l /world/sql/$1.log -o "-F -k '' -h $2 -p $3" start; }}
+    restart_old() {{ as_owner pg_ctl -s -D /world/sql/old -l /world/sql/old.log restart; }}
+    create() {{
+        $1 'DROP DATABASE scm' postgres &&
+            $1 "CREATE DATABASE scm OWNER scm TEMPLATE template0 ENCODING $2" postgres
+    }}
+    fill() {{ old "SET ROLE scm; CREATE TABLE notes AS SELECT text E'$1' AS note"; }}
     ip address add 198.51.100.5/32 dev lo
 """
 START = f"start old localhost 7432; start new {NEW_DATABASE} 5432"
@@ -82,6 +88,27 @@ COPIED = {
         "SELECT version FROM cm_version",
         "7",
     ),
+    "a setting of the database": (
+        "ALTER DATABASE scm SET standard_conforming_strings = off",
+        "SHOW standard_conforming_strings",
+        "off",
+    ),
+    "a setting that is a list": (
+        "ALTER DATABASE scm SET search_path = 'an audit', public",
+        "SHOW search_path",
+        '"an audit", public',
+    ),
+    "settings of the user, of which that for the database counts": (
+        "ALTER ROLE scm SET search_path = audit, public; ALTER ROLE scm SET work_mem = '7MB';"
+        "ALTER ROLE scm IN DATABASE scm SET work_mem = '9MB'",
+        "SELECT array_to_string(array(SELECT unnest(setconfig) FROM pg_db_role_setting ORDER BY 1), '; ')",
+        "search_path=audit, public; work_mem=9MB",
+    ),
+    "a row that reads as the end of a transaction": (
+        "SET ROLE scm; CREATE TABLE notes AS SELECT 'COMMIT;' AS note",
+        "SELECT note FROM notes",
+        "COMMIT;",
+    ),
 }
 
 
@@ -109,9 +136,27 @@ REFUSED = {
         'new "CREATE SCHEMA audit; CREATE TABLE audit.notes ()"',
         "not empty",
     ),
-    "another search path": (
-        'old "ALTER ROLE scm SET search_path = audit, public"',
+    "another search path of the whole server": (
+        "echo \"search_path = 'audit, public'\" >>/world/sql/old/postgresql.conf && restart_old",
         "search_path … ALTER ROLE",
+    ),
+    "a setting that needs an administrator": (
+        'old "ALTER DATABASE scm SET log_statement = ddl"',
+        "permission denied … log_statement … administrator",
+    ),
+    "an encoding that has fewer characters": (
+        "create old UTF8 && create new LATIN1 && fill cafe",
+        "UTF8 … LATIN1 … ENCODING 'UTF8'",
+    ),
+    "bytes that are no text in the new encoding": (
+        r"create old SQL_ASCII && create new UTF8 && fill 'caf\xe9'",
+        "dump … invalid byte sequence",
+    ),
+    "a row that breaks its table's constraint": (
+        'old "SET ROLE scm; CREATE FUNCTION fits(int) RETURNS bool RETURN true;'
+        "ALTER TABLE cm_version ADD CHECK (fits(version));"
+        'CREATE OR REPLACE FUNCTION fits(int) RETURNS bool RETURN false"',
+        "restore … violates check constraint",
     ),
 }
 
@@ -126,7 +171,32 @@ def test_what_cannot_be_copied_is_refused_before_the_stop(site, slip, facts, com
     assert list(site.path("cms1", "/root").iterdir()) == []
 
 
+@pytest.mark.parametrize(
+    ("old", "new", "text"),
+    [
+        ("LATIN1", "UTF8", r"caf\xe9"),
+        ("LATIN1", "LATIN1", r"caf\xe9"),
+        ("SQL_ASCII", "UTF8", r"caf\xc3\xa9"),
+    ],
+)
+def test_text_survives_an_encoding_that_can_hold_it(site, old, new, text):
+    prepare = f"create old {old} && create new {new} && fill '{text}'"
+    query = 'PGCLIENTENCODING=UTF8 new "SELECT note FROM notes"'
+    typed = type_with_databases(site, f"{prepare} && {CHECK} && {MOVE} && {query}")
+    assert (typed.code, typed.printed.splitlines()[-1]) == (0, "café"), typed.printed
+
+
+def test_a_setting_that_an_administrator_has_made_on_both_hosts_is_no_obstacle(site):
+    statement = "ALTER DATABASE scm SET log_statement = ddl"
+    typed = type_with_databases(site, f'old "{statement}" && new "{statement}" && {MOVE}')
+    assert typed.code == 0, typed.printed
+
+
 def test_the_check_leaves_the_new_database_empty(site):
-    tables = "SELECT count(*) FROM pg_tables WHERE tableowner = 'scm'"
-    typed = type_with_databases(site, f'{CHECK} && new "{tables}"')
+    more = "ALTER DATABASE scm SET work_mem = '9MB'; SET ROLE scm; SELECT lo_from_bytea(1, 'large')"
+    left = (
+        "SELECT (SELECT count(*) FROM pg_tables WHERE tableowner = 'scm')"
+        " + (SELECT count(*) FROM pg_largeobject_metadata) + (SELECT count(*) FROM pg_db_role_setting)"
+    )
+    typed = type_with_databases(site, f'old "{more}" && {CHECK} && new "{left}"')
     assert (typed.code, typed.printed.splitlines()[-1]) == (0, "0"), typed.printed

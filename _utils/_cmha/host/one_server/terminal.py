@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import getpass
+import re
 import socket
 import subprocess
 import sys
@@ -11,6 +12,11 @@ from pathlib import Path
 from typing import Any
 
 Check = Callable[[], object]
+
+# MariaDB's client repeats a statement that has failed, with all its rows, before the error
+_STATEMENT = re.compile(r"^-{14}\n.*\n-{14}$", re.MULTILINE | re.DOTALL)
+# A database server's own error; or else a program's. Warnings and notices may come before either.
+_ERRORS = (re.compile(r"(^|: +)(ERROR|FATAL)[: ]"), re.compile(r"(^|: )(error|Got error):"))
 
 
 class Refusal(Exception):
@@ -68,8 +74,10 @@ def run(*command: str | Path, **options: Any) -> str:
 
 def describe_failure(done: subprocess.CompletedProcess[str]) -> str:
     """The first error is the cause, and may be followed by thousands."""
-    lines = [each.strip() for each in done.stderr.splitlines() if each.strip()]
-    return " ".join(lines[:2]).rstrip(".") or f"exit code {done.returncode}"
+    lines = [each.strip() for each in _STATEMENT.sub("", done.stderr).splitlines() if each.strip()]
+    errors = (number for form in _ERRORS for number, it in enumerate(lines) if form.search(it))
+    first = next(errors, 0)
+    return " ".join(lines[first : first + 2]).rstrip(".") or f"exit code {done.returncode}"
 
 
 def format_size(size: int) -> str:
