@@ -11,10 +11,15 @@ refuse() {
 
 [ $EUID = 0 ] || refuse "this command needs root"
 
-# With --local, the way back works while the master is down
-answer=$(salt-call --local --log-level=quiet --out=json --out-indent=4 cmha.one_server_program 2>/dev/null </dev/null)
-mapfile -t paths < <(sed -n 's|^ *"\(/.*\)",\?$|\1|p' <<<"$answer")
-python=${paths[0]:-} library=${paths[1]:-}
+# With --local, the way back works while the master is down. Any module of Salt's may print to the standard output.
+ask_salt() {
+    local answer
+    answer=$(salt-call --local --log-level=quiet --out=txt --out-file=/dev/fd/3 "$@" 3>&1 &>/dev/null </dev/null)
+    echo "${answer#local: }"
+}
+
+python=$(ask_salt grains.get pythonexecutable)
+library=$(ask_salt config.get extension_modules)/utils
 [ -d "$library/_cmha/host/one_server" ] ||
     refuse "this host doesn't have cmha's current modules. Run: salt-call saltutil.sync_all"
 

@@ -439,6 +439,26 @@ def test_an_export_that_squashes_root_is_named(before, name, mode):
     assert has_facts(typed.printed, f"{EXPORT} … squashes root … no_root_squash"), typed.printed
 
 
+# --- the options of the recipe
+
+
+def test_the_export_is_mounted_with_the_recipes_options_also_without_the_master(before):
+    site = before("check cms1")
+    (site.world / "only-nfs-3").touch()
+    (site.world / "mount-options").write_text("hard,vers=3,nofail")
+    follow(site, STORY[: STORY.index("leave a")])
+    (site.world / "master-is-down").touch()
+    follow(site, from_on("leave a"))
+    assert_single_server(site)
+
+
+def test_options_with_which_the_export_cannot_be_mounted_are_named(before):
+    site = before("check cms1")
+    (site.world / "only-nfs-3").touch()
+    (site.world / "mount-options").write_text("bg,vers=4.2")
+    assert_refused(site, "check cms1", EXPORT, "vers=4.2", "cloudera_hosts.sls")
+
+
 # --- db.properties, and the defaults
 
 HOST_LINES = {

@@ -32,7 +32,7 @@ UID = 497
 OLD_DATABASE, NEW_DATABASE = "localhost", "db.example.com"
 
 _DIRECTORIES = (
-    "dev etc/alternatives etc/systemd/system formula library mnt opt proc root run sbin tmp usr "
+    "dev etc/alternatives etc/systemd/system formula library/utils mnt opt proc root run sbin tmp usr "
     "var/lib var/log world"
 )
 _STILL_OPEN = "the shell is still open, after exit code "
@@ -135,6 +135,7 @@ def single_server(top: Path) -> Site:
     for name in ("media", "newest", "disks"):
         (site.world / name).mkdir(parents=True)
     _write(site.world / "troubles", "")
+    _write(site.world / "mount-options", "hard,nolock,_netdev,nofail")
     for host in (*HOSTS, "master"):
         _install_host(site, host)
     for host in ("mgmt1", "mgmt2", "cms1"):

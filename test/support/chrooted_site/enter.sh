@@ -17,7 +17,7 @@ done
     echo "/usr $root/usr none bind,ro"
     echo "$here/stand-ins $root/usr/local/bin none bind,ro"
     echo "$here/../../../cmha $root/formula none bind,ro"
-    echo "$here/../../../_utils $root/library none bind,ro"
+    echo "$here/../../../_utils $root/library/utils none bind,ro"
     echo "/dev $root/dev none bind"
     echo "proc $root/proc proc defaults"
     echo "$site/world $root/world none bind"
@@ -39,7 +39,7 @@ exec env -i PATH=/usr/local/bin:/usr/bin:/usr/sbin /usr/sbin/chroot "$root" sh -
     while read -r _ _ _ source target _; do
         case $target in
             /world) world=$source ;;
-            / | /usr | /usr/local/bin | /formula | /library | /dev | /proc) ;;
+            / | /usr | /usr/local/bin | /formula | /library/utils | /dev | /proc) ;;
             *) echo "${source#"$world"} $target" ;;
         esac
     done </proc/self/mountinfo >/mounts' sh "$3" "$running"

@@ -10,27 +10,33 @@ import time
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
+from _cmha.cloudera import host_files
 from _cmha.host.one_server import directories, fstab, progress, site, terminal
 from _cmha.host.one_server.terminal import Refusal
 from _cmha.util import mounts
 
 # The number is the version of the format
 NOTES = ".cmha-one-server-1"
-# Any uid but root's, to see whether root may give a file away
-_TRIAL_UID = 1
+_EXPORT_ADVICE = "On the NFS server, export it to this host with rw,sync,no_root_squash"
+# These are for a boot. With the first two, mount succeeds although nothing is mounted.
+_OPTIONS_FOR_BOOT = ("bg", "nofail", "_netdev")
 
 
 @contextlib.contextmanager
 def mounted(name: str) -> Iterator[Export]:
     """On a directory of its own, so that no copy can end up on the local disk."""
     name = name if name.endswith(":/") else name.removesuffix("/")
+    kind, options = site.find_way_to_mount()
+    options = ",".join(each for each in options.split(",") if each not in _OPTIONS_FOR_BOOT)
+    words = ["-t", kind, "-o", options or "defaults"]
     point = tempfile.mkdtemp(prefix="cmha-export.", dir="/run")
     try:
-        done = terminal.attempt("mount", "-t", "nfs", name, point)
+        done = terminal.attempt("mount", *words, name, point)
         if done.returncode:
             raise Refusal(
-                f"{name} can't be mounted ({terminal.describe_failure(done)}). Check its name, that the "
-                "NFS server exports it to this host, and that the NFS client is installed"
+                f"{name} can't be mounted with {' '.join(words)} ({terminal.describe_failure(done)}). Check "
+                f"its name, the options in {site.STATE}.sls, that the NFS server exports it to this host, "
+                "and that the NFS client is installed"
             )
         _need_rights_of_root(name, point)
         yield Export(name, point)
@@ -42,23 +48,57 @@ def mounted(name: str) -> Iterator[Export]:
 
 
 def _need_rights_of_root(name: str, point: str) -> None:
-    advice = "On the NFS server, export it to this host with rw,sync,no_root_squash"
-    squashed = Refusal(
-        f"{name} squashes root on this host, so root can't copy files there. {advice}"
-    )
+    """Tries what a copy does: root creates a file, and gives it to the owner of the data."""
+    user = host_files.find_user()
+    # The other checks name a host that lacks the user
+    wanted = (user.pw_uid, user.pw_gid) if user else (0, 0)
     try:
         with tempfile.NamedTemporaryFile(prefix=".cmha-probe.", dir=point) as probe:
-            if os.fstat(probe.fileno()).st_uid != 0:
-                raise squashed
-            os.fchown(probe.fileno(), _TRIAL_UID, _TRIAL_UID)
+            creator = os.fstat(probe.fileno()).st_uid
+            os.fchown(probe.fileno(), *wanted)
+            # NFS asks its server again when a file is opened
+            with open(probe.name, "rb") as again:
+                seen = os.fstat(again.fileno())
     except PermissionError:
-        raise squashed from None
+        raise _refuse_squashing(name) from None
     except OSError as error:
+        if error.errno == errno.EINVAL:
+            raise _refuse_id_mapping(name, f"rejects the owner {_format_ids(*wanted)}") from None
         if error.errno == errno.EROFS:
-            raise Refusal(f"{name} is read-only on this host. {advice}") from None
+            raise Refusal(
+                f"{name} is read-only on this host. {_EXPORT_ADVICE}, and don't mount it with ro in "
+                f"{site.STATE}.sls"
+            ) from None
         # A full export is no reason to refuse the way back, and a copy checks its room
-        if error.errno not in (errno.ENOSPC, errno.EDQUOT, errno.EINVAL):
+        if error.errno not in (errno.ENOSPC, errno.EDQUOT):
             raise
+        return
+    # With anonuid, a squashed root may be that very user, and give the file to itself
+    if creator != 0 and creator == wanted[0]:
+        raise _refuse_squashing(name)
+    if (seen.st_uid, seen.st_gid) != wanted:
+        shown = _format_ids(seen.st_uid, seen.st_gid)
+        raise _refuse_id_mapping(name, f"shows a file of {_format_ids(*wanted)} as one of {shown}")
+    if creator != 0:
+        raise _refuse_id_mapping(name, f"shows a file of root as one of uid {creator}")
+
+
+def _format_ids(uid: int, gid: int) -> str:
+    return f"uid {uid} and gid {gid}"
+
+
+def _refuse_squashing(name: str) -> Refusal:
+    return Refusal(
+        f"{name} squashes root on this host, so root can't copy files there. {_EXPORT_ADVICE}"
+    )
+
+
+def _refuse_id_mapping(name: str, symptom: str) -> Refusal:
+    return Refusal(
+        f"{name} {symptom}, so the copies would lose their owners. The usual cause is NFS 4's id mapping: "
+        f"set the same Domain in /etc/idmapd.conf here and on the NFS server, create {host_files.USER} "
+        f"there, and run nfsidmap -c here. Or add vers=3 to the options in {site.STATE}.sls"
+    )
 
 
 class Export:

@@ -28,6 +28,8 @@ SHARED = DIRECTORY / "shared"
 FOUND = DIRECTORY / "found"
 # What pillar said at the first step, for a way back without the master
 SITE = DIRECTORY / "site.json"
+# The type and the options of the recipe's mounts at that time, a line each
+WAY_TO_MOUNT = DIRECTORY / "way-to-mount"
 # Where step 5 has moved the database, and db.properties from before that
 DATABASE = DIRECTORY / "database"
 OLD_PROPERTIES = DIRECTORY / "db.properties"

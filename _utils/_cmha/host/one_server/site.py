@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import functools
 import json
+import tempfile
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from _cmha.host.one_server import progress, terminal
@@ -11,6 +14,7 @@ from _cmha.host.one_server.terminal import Refusal
 
 STATE = "cloudera_hosts"
 _PILLAR_SECONDS = 120
+_PLAIN_MOUNT = ("nfs", "defaults")
 
 
 @dataclass(frozen=True)
@@ -49,6 +53,7 @@ class Site:
 
     def remember(self) -> None:
         progress.write(progress.SITE, [self.answer])
+        progress.write(progress.WAY_TO_MOUNT, find_way_to_mount())
 
 
 def read() -> Site:
@@ -81,17 +86,39 @@ def _parse(answer: dict[str, Any]) -> Site:
 
 def list_planned_mounts() -> dict[str, str]:
     """By directory, from where the state would mount it on this host."""
-    states = _call("state.show_low_sls", STATE)
+    return {each["name"]: str(each.get("device", "")) for each in _list_mount_states()}
+
+
+def find_way_to_mount() -> tuple[str, str]:
+    """The type and the options with which the state mounts from NFS. The way back may lack the master."""
+    try:
+        states = _list_mount_states()
+    except Refusal:
+        kind, options = progress.read_lines(progress.WAY_TO_MOUNT) or _PLAIN_MOUNT
+        return kind, options
+    # A site's own state may mount other things too, but each host shares one of Cloudera's directories
+    from_nfs = [each for each in states if each.get("fstype") in ("nfs", "nfs4")]
+    of_cloudera = [each for each in from_nfs if each["name"].startswith("/var/lib/cloudera-")]
+    if not from_nfs:
+        return _PLAIN_MOUNT
+    state = (of_cloudera or from_nfs)[0]
+    listed = state.get("opts") or "defaults"
+    return state["fstype"], listed if isinstance(listed, str) else ",".join(listed)
+
+
+def _list_mount_states() -> list[dict[str, Any]]:
+    states = _compile_state()
     if not isinstance(states, list) or not all(isinstance(each, dict) for each in states):
         raise Refusal(
             f"the state {STATE} can't be used ({_one_line(states)}). Save the recipe for shared "
             f"directories as {STATE}.sls, in this host's default Salt environment"
         )
-    return {
-        each["name"]: str(each.get("device", ""))
-        for each in states
-        if (each.get("state"), each.get("fun")) == ("mount", "mounted")
-    }
+    return [each for each in states if (each.get("state"), each.get("fun")) == ("mount", "mounted")]
+
+
+@functools.cache
+def _compile_state() -> Any:
+    return _call("state.show_low_sls", STATE, seconds=_PILLAR_SECONDS)
 
 
 def apply_state() -> None:
@@ -109,13 +136,17 @@ def apply_state() -> None:
 
 def _call(*words: str, seconds: int = 0) -> Any:
     """What a function returns; or, as a text, why Salt has no answer."""
-    salt_call = ("salt-call", "--out=json", "--log-level=critical", *words)
-    done = terminal.attempt("timeout", "--foreground", str(seconds), *salt_call)
-    try:
-        answer, _ = json.JSONDecoder().raw_decode(done.stdout[done.stdout.index("{") :])
-        return answer["local"]
-    except (KeyError, ValueError):
-        return f"salt-call {words[0]} gave no answer ({terminal.describe_failure(done)})"
+    # In a file, since any module of Salt's may print to the standard output
+    with tempfile.TemporaryDirectory(prefix="cmha-answer.", dir="/run") as own:
+        answer = Path(own, "answer.json")
+        options = ("--out=json", f"--out-file={answer}", "--log-level=critical")
+        done = terminal.attempt(
+            "timeout", "--foreground", str(seconds), "salt-call", *options, *words
+        )
+        try:
+            return json.loads(answer.read_bytes())["local"]
+        except (FileNotFoundError, KeyError, ValueError):
+            return f"salt-call {words[0]} gave no answer ({terminal.describe_failure(done)})"
 
 
 def _one_line(said: object) -> str:
