@@ -17,7 +17,7 @@ def ask(question, *arguments, **options):
     question
         Its name. The other arguments are its own.
 
-    If a job fails with advice, it returns a mapping with ``failed``: Salt would hand the error over as one text.
+    A job that fails with advice returns a mapping with ``failed``: Salt would make one text of an error.
 
     CLI Example: ``salt cms1 cmha_host.ask crm.started cloudera-scm-server``
     """
