@@ -256,15 +256,17 @@ def _loopback_only(monkeypatch):
 
 
 @pytest.fixture
-def clock():
-    """A clock that moves on when someone sleeps. It takes the place of a module's ``time``, and of that
-    alone: the test runner's own threads live by the real one."""
+def clock(monkeypatch):
+    """A clock that moves on when someone sleeps. Each wait goes by it, and it takes the place of a module's
+    ``time``. The test runner's own threads live by the real one."""
     now = [0.0]
-    return SimpleNamespace(
+    played = SimpleNamespace(
         monotonic=lambda: now[0],
         time=lambda: now[0],
         sleep=lambda seconds: now.__setitem__(0, now[0] + seconds),
     )
+    monkeypatch.setattr("_cmha.util.polling.time", played)
+    return played
 
 
 @pytest.fixture

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import shlex
 import time
 from collections.abc import Callable, Container, Iterable
@@ -26,7 +27,7 @@ from _cmha.checks import host_state, next_start, patch_plan, status_fencing
 from _cmha.master import caller, own_host, progress
 from _cmha.master.client import HostError, environment, is_outdated, is_silent
 from _cmha.reports import patch_runs
-from _cmha.util import commands
+from _cmha.util import commands, polling
 from _cmha.util.findings import ERROR, WARNING, Finding, read_warnings
 
 _TIMEOUTS = {"patch": 3600, "reboot": 1800}
@@ -147,7 +148,7 @@ class _Patch(Stepwise):
         for number, host in enumerate(due, 1):
             is_moved_by_leave = self.name_of[host] == active
             if host != out:
-                self._wait_for_roles(self.host_of[self.peer_of(self.name_of[host])])
+                self._wait_for_roles(self.host_of[self.peer_of(self.name_of[host])], active)
             if self.name_of[host] == active:
                 self._list_move(report, active, self.peer_of(active))
                 if self.confirm and (report["service"].get("api") or self.managed.is_on):
@@ -162,7 +163,7 @@ class _Patch(Stepwise):
                 self._need_good(report, lead, self._getting_pacemaker(due[number:]))
                 active = self.active_node(report)
         for host in due[-1:] or self.hosts:
-            self._wait_for_roles(host)
+            self._wait_for_roles(host, active)
         if self.options.back and active != origin:
             self._list_move(report, active, origin)
             if self.confirm:
@@ -337,11 +338,13 @@ class _Patch(Stepwise):
                     self._reboot(host, self.progress.boot_id)
                 self._wait_for_patch(host)
                 self.master.need_rest([host])
-        end = time.monotonic() + self.timeouts["online"]
-        while _is_changing(report := self._status()) and time.monotonic() < end:
-            if report["leftovers"]:
-                self._wait_for_move()
-            time.sleep(1)
+        report = self._status()
+        if report["leftovers"]:
+            self._wait_for_move()
+        if _is_changing(report):
+            report = polling.until(
+                self._status, self.timeouts["online"], 1, is_reached=lambda it: not _is_changing(it)
+            ).seen
         self.progress.boot_id = None
         return report
 
@@ -353,8 +356,7 @@ class _Patch(Stepwise):
             return any(isinstance(each, list) and each for each in jobs.values())
 
         with self.told.checking("wait for the move that the last run began"):
-            while is_moving():
-                time.sleep(_POLL_SECONDS)
+            polling.until(lambda: not is_moving(), math.inf, _POLL_SECONDS)
 
     def _survey(self, hosts: list[str]) -> None:
         sls = self.options.state
@@ -460,7 +462,7 @@ class _Patch(Stepwise):
             for command, rest in self.progress.replaced.items()
         )
 
-    def _wait_for_roles(self, host: str) -> None:
+    def _wait_for_roles(self, host: str, active: str) -> None:
         """Hadoop may have the two of a kind on just these hosts."""
         if roles := self.progress.roles.get(host):
 
@@ -468,7 +470,10 @@ class _Patch(Stepwise):
                 return self.master.ask([host], "cmha_patch.roles")[host]
 
             def wait() -> None:
-                if not self._poll("started", ask, set(roles).issubset):
+                waited = self._poll(host, "started", ask, set(roles).issubset, active)
+                if isinstance(waited.seen, HostError):
+                    raise waited.seen
+                if not waited:
                     text = f"not all of these roles are running again on {host}: {', '.join(roles)}"
                     advice = f"start them in Cloudera Manager; to leave a role stopped, remove {self.path}"
                     raise HostError.of(Finding("patch-timed-out", ERROR, text, advice, host))
@@ -525,11 +530,15 @@ class _Patch(Stepwise):
 
     def _wait_for_patch(self, host: str) -> None:
         question = ("cmha_patch.outcome", self.progress.id, _POLL_SECONDS)
-        self.seen[host] = self._poll(
-            "patch", lambda: self.master.ask([host], *question)[host], bool
-        )
-        if not self.seen[host]:
+        waited = self._poll(host, "patch", lambda: self.master.ask([host], *question)[host])
+        if waited.obstacle:
+            what = f"still fails to report on its patch ({waited.seen})"
+            if is_silent(waited.seen):
+                what = "stopped answering during its patch, and isn't back"
+            raise self._late(host, "reboot", what)
+        if not waited:
             raise self._late(host, "patch", "hasn't finished its patch")
+        self.seen[host] = waited.seen
 
     def _apply_cmha(self, host: str) -> None:
         """Also after a patch that has failed: what its packages have enabled mustn't start at a boot."""
@@ -545,16 +554,22 @@ class _Patch(Stepwise):
                 Finding("patch-failed", ERROR, f"the patch failed: {last['error']}", host=host)
             )
         self._note("started")
-        end = time.monotonic() + self.timeouts["online"]
-        while True:
+
+        def apply() -> HostError | None:
             try:
                 self.apply([host], "cmha", cmha_stay_out=True)
             except HostError as error:
-                # a package may have salt-minion restarted after the patch has ended
-                if is_silent(error) and time.monotonic() < end:
-                    continue
-                faults += error.findings
-            break
+                return error
+            return None
+
+        # a package may have salt-minion restarted after the patch has ended
+        waited = polling.until(
+            apply,
+            self.timeouts["online"],
+            is_reached=lambda error: not is_silent(error),
+            describe=lambda _: f"{host} doesn't answer",
+        )
+        faults += waited.seen.findings if waited.seen else []
         if faults:
             raise HostError.of(*faults, lead=self._stays_out(host))
 
@@ -577,32 +592,53 @@ class _Patch(Stepwise):
 
         self._need_peer_serving(host)
         self.progress.boot_id = boot_id
-        boot = self._poll("reboot", request, bool) and self._poll(
-            "reboot", ask, lambda now: now["id"] != boot_id
+        boot = self._poll(host, "reboot", request) and self._poll(
+            host, "reboot", ask, lambda now: now["id"] != boot_id
         )
         if not boot:
             raise self._late(host, "reboot", "isn't back from its reboot")
         # salt-minion may start before the mounts. Some hosts never complete their boot, and work.
-        if not boot["is_complete"]:
-            self._poll("online", ask, lambda now: now["is_complete"])
+        if not boot.seen["is_complete"]:
+            self._poll(host, "online", ask, lambda now: now["is_complete"])
         self.progress.boot_id = None
 
-    def _poll(self, timeout: str, ask: Callable[[], Any], is_enough: Callable[[Any], bool]) -> Any:
-        """The answer that is enough, or ``None``. Meanwhile the minion or the master may be restarting."""
+    def _poll(
+        self,
+        host: str,
+        timeout: str,
+        ask: Callable[[], Any],
+        is_enough: Callable[[Any], bool] = bool,
+        active: str | None = None,
+    ) -> polling.Waited[Any]:
+        """Meanwhile the minion or the master may be restarting, so the host may be without an answer for as
+        long as a reboot may take. ``active``: the node with the service; by default, the host's peer."""
         self._note(timeout)
-        end = time.monotonic() + self.timeouts[timeout]
-        while isinstance(answer := ask(), HostError) or not is_enough(answer):
-            if (now := time.monotonic()) > end:
-                return None
-            self._watch_active_host(now)
-            time.sleep(0.5)
-        return answer
+        silence, longest = polling.Streak(), self.timeouts["reboot"]
+        active_host = self.host_of[active or self.peer_of(self.name_of[host])]
 
-    def _watch_active_host(self, now: float) -> None:
+        def is_gone(answer: Any) -> bool:
+            self._watch_active_host(active_host)
+            return silence.has_lasted(isinstance(answer, HostError), longest)
+
+        def describe(answer: Any) -> str | None:
+            if not isinstance(answer, HostError):
+                return None
+            what = "doesn't answer" if is_silent(answer) else "answers with an error"
+            return f"{host} {what}; waiting for up to {min(longest, self.timeouts[timeout]):g} s"
+
+        return polling.until(
+            ask,
+            self.timeouts[timeout],
+            is_reached=lambda answer: not isinstance(answer, HostError) and is_enough(answer),
+            find_obstacle=is_gone,
+            describe=describe,
+        )
+
+    def _watch_active_host(self, host: str) -> None:
         """The site's lock would keep people from recovering it. A silent minion alone is no outage."""
-        if not self.progress.node or now < self._watched + _POLL_SECONDS:
+        if time.monotonic() < self._watched + _POLL_SECONDS:
             return
-        self._watched, host = now, self.host_of[self.peer_of(self.progress.node)]
+        self._watched = time.monotonic()
         runs = self.master.hurried().ask([host], "crm.running")[host]
         if is_silent(runs) and not self.takes_connections(host):
             runs = self.master.ask([host], "crm.running")[host]

@@ -17,6 +17,8 @@ from typing import NamedTuple
 
 import salt.utils.event
 
+from _cmha.util import polling
+
 log = logging.getLogger(__name__)
 
 _BEGAN = time.monotonic()
@@ -184,7 +186,8 @@ def printed(opts, line, at_once=True, hosts=()):
         clock.start()
         before = _step.set(step)
         try:
-            yield
+            with polling.heard_by(step.hear):
+                yield
         finally:
             _step.reset(before)
             over.set()
@@ -272,7 +275,11 @@ class _Step:
         self._for_all = f"waiting for {_some(hosts)}"
         self.waiting: set = set()
         self.explain = None
-        self._awaited = None
+        self._awaited = self._of_wait = None
+
+    def hear(self, words: "str | None") -> None:
+        """What a wait within the step says that it waits for."""
+        self._of_wait = words
 
     def begin(self) -> None:
         self._repeats.admits(self._line)
@@ -292,11 +299,12 @@ class _Step:
             self._awaited = explain() or self._awaited
         elif hosts:
             self._awaited = f"waiting for {_some(hosts)}"
-        line = f"{self._line} ({self._awaited})" if self._awaited else self._line
-        if self._repeats.admits(self._line if self._awaited == self._for_all else line):
+        awaited = self._of_wait or self._awaited
+        line = f"{self._line} ({awaited})" if awaited else self._line
+        if self._repeats.admits(self._line if awaited == self._for_all else line):
             _print(line)
         elif _changes():
-            _print_in_place(self._awaited or line)
+            _print_in_place(awaited or line)
 
 
 def _some(hosts):
@@ -379,11 +387,18 @@ class Many:
     @contextlib.contextmanager
     def at(self, name, line):
         """While the body runs, this is done for the one of this name."""
+        since = time.monotonic()
+
+        def hear(words):
+            with self._lock:
+                self._under_way[name] = (f"{line}: {words}" if words else line, since)
+
         with self._lock:
             before = self._under_way.get(name)
-            self._under_way[name] = (line, time.monotonic())
+        hear(None)
         try:
-            yield
+            with polling.heard_by(hear):
+                yield
         finally:
             with self._lock:
                 if before and name in self._under_way:

@@ -17,7 +17,7 @@ from _cmha.cib import holder, pause_mark
 from _cmha.cloudera import client_check
 from _cmha.master import journals, own_host
 from _cmha.master.client import HostError, Interrupted
-from _cmha.util import tcp
+from _cmha.util import polling, tcp
 
 ONLINE_SECONDS, STARTED_SECONDS = 120, 300
 _PORTS = {"server": 7180, "agent": 9000}
@@ -121,6 +121,7 @@ class Master(FakeMaster):
             (clients, "Master", self),
             (clients, "time", clock),
             (first_start, "time", clock),
+            (polling, "time", clock),
             (status_service, "time", SimpleNamespace(time=lambda: facts_of.EPOCH)),
             (own_host, "find", lambda *_: self.runs_on),
             (journals, "from_mine", lambda *_: {}),

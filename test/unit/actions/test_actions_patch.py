@@ -9,6 +9,7 @@ from facts import NEEDS
 from masters import PAIR
 from pair_at_master import FAILURE, LEFTOVER, fails
 from played_api import FUNCTION, PlayedApi, counts
+from wording import has_facts
 
 from _cmha.actions import api_verdict
 from _cmha.actions import patch as module
@@ -17,6 +18,7 @@ from _cmha.cloudera.api import Fault
 from _cmha.master.client import HostError
 from _cmha.reports import patch_runs, store
 from _cmha.reports.records import Action
+from _cmha.util import polling
 from _cmha.util.findings import ERROR, Finding
 
 AGAIN = ". To continue: salt-run cmha.patch site=east pair=cms confirm=True"
@@ -99,12 +101,9 @@ def opts(tmp_path):
 
 
 @pytest.fixture
-def patch(master, hosts, opts, monkeypatch):
+def patch(master, hosts, opts, clock, monkeypatch):
     """The outcome, with ``did``, what the hosts were made to do, and ``codes``."""
-    clock = SimpleNamespace(
-        time=time.time, monotonic=itertools.count().__next__, sleep=lambda _: None
-    )
-    monkeypatch.setattr(module, "time", clock)
+    monkeypatch.setattr(module, "time", SimpleNamespace(time=time.time, monotonic=clock.monotonic))
     monkeypatch.setattr("os.fsync", lambda _: None)  # thousands, in the test of Ctrl-C
 
     def run(confirm=True, **options):
@@ -290,7 +289,7 @@ def test_a_host_that_was_rejoined_by_hand_and_is_out_again_is_not_ours(patch, ho
 
 @pytest.mark.parametrize("answer", [SILENT, {"id": "0", "is_complete": True}])
 def test_only_another_boot_id_counts(patch, pair, hosts, answer):
-    left = at_first(pair, "cmha_patch.boot", *[answer] * 3000)
+    left = at_first(pair, "cmha_patch.boot", *[answer] * 6000)
     done = patch()
     assert (done.did, done.codes) == (STANDBY.removesuffix(", rejoin h2"), ["patch-timed-out"])
     assert "after 1800 s (timeouts:reboot)" in done.error
@@ -318,8 +317,48 @@ def test_a_minion_that_restarts_after_the_patch(patch, master):
     assert patch().did == ALL
 
 
+@pytest.mark.parametrize(
+    ("answer", "words"),
+    [(SILENT, "h2 doesn't answer"), (HostError("h2: no disk"), "h2 answers with an error")],
+)
+def test_a_host_that_dies_in_its_patch_ends_the_run_after_the_time_for_a_reboot(  # noqa: PLR0917
+    patch, pair, opts, clock, answer, words
+):
+    at_first(pair, "cmha_patch.outcome", ..., ..., *[None] * 20, *[answer] * 8000)
+    heard = []
+    with polling.heard_by(heard.append):
+        done = patch()
+    assert (done.did, done.codes) == ("leave h2, patch h2", ["patch-timed-out"])
+    assert clock.monotonic() == 10 + 1800
+    assert has_facts(done.error, f"stays on cms1 … 1800 s (timeouts:reboot) … {AGAIN}")
+    assert words in heard[-2]
+    assert patch_runs.for_status(opts, "east", "cms") == {}
+
+
+def test_silences_that_end_do_not_add_up(patch, pair):
+    at_first(pair, "cmha_patch.outcome", ..., ..., *[*[SILENT] * 3000, None] * 2)
+    assert patch().did == ALL
+
+
+def test_a_host_that_dies_while_its_roles_are_awaited_is_not_told_to_start_them(patch, pair, hosts):
+    hosts["h2"].hadoop = ["NAMENODE"]
+    at_first(pair, "cmha_patch.roles", *[SILENT] * 100)
+    done = patch()
+    assert (done.did, "start them" in done.error, "no answer" in done.error) == (
+        STANDBY,
+        False,
+        True,
+    )
+
+
+def test_the_wait_for_roles_ends_with_the_active_host(patch, pair, hosts, clock):
+    hosts["h2"].hadoop = ["NAMENODE"]
+    pair.answers["cmha_patch.roles"] = lambda _: pair.answers.update({"crm.running": False}) or []
+    assert (patch().codes, clock.monotonic() < 6) == (["active-node-lost"], True)
+
+
 def test_a_patch_that_does_not_end(patch, pair):
-    at_first(pair, "cmha_patch.outcome", ..., ..., *[None] * 4000)
+    at_first(pair, "cmha_patch.outcome", ..., ..., *[None] * 8000)
     done = patch()
     assert (done.did, done.codes) == ("leave h2, patch h2", ["patch-timed-out"])
     assert patch(confirm=False).codes == ["host-busy"]

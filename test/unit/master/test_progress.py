@@ -8,6 +8,8 @@ from types import SimpleNamespace
 
 import pytest
 
+from _cmha.util import polling
+
 
 class Bus:
     """The master's event bus: what is fired."""
@@ -122,6 +124,25 @@ def test_a_step_that_goes_on_says_for_whom_it_waits(progress, next_line):
             assert next_line() == "east cms: move it (waiting for h2)"
             with progress.explained_by(lambda: "starting on cms2"):
                 assert next_line() == "east cms: move it (starting on cms2)"
+
+
+def test_a_step_says_what_a_wait_within_it_waits_for(progress, next_line):
+    def look():
+        lines.append(next_line())
+        return len(lines) > 1
+
+    lines = []
+    with progress.as_one_step(AT_A_TERMINAL, "patch it"), progress.printed(AT_A_TERMINAL, "inner"):
+        polling.until(look, 60, describe=lambda _: "h2 doesn't answer")
+        assert next_line() == "patch it"
+    assert lines == ["patch it", "patch it (h2 doesn't answer)"]
+
+
+def test_the_line_on_many_says_what_a_wait_waits_for(progress):
+    many, lines = progress.Many(OPTS, "sites done", 4), []
+    with many.at("c", "c cms: patch it"):
+        polling.until(lambda: lines.append(many.line()), 1, 1, describe=lambda _: "h2 is silent")
+    assert lines[-1].endswith("c cms: patch it: h2 is silent (1 s)")
 
 
 def test_a_step_is_silent_while_a_step_within_it_goes_on(progress, next_line):
