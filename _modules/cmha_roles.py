@@ -12,7 +12,10 @@ from _cmha.host.cloudera import cmha_roles
 
 
 def wait(
-    expected: list[str], timeout: float = 600, watch: Callable[[], object] | None = None
+    expected: list[str],
+    timeout: float = 600,
+    watch: Callable[[], object] | None = None,
+    resource: str | None = None,
 ) -> list[str]:
     """
     Wait until roles run here, each for at least three seconds.
@@ -23,12 +26,14 @@ def wait(
         Seconds within which their processes have to start.
     watch
         For modules: called without arguments ten times a second.
+    resource
+        Id of the agent's resource. The wait ends as soon as Pacemaker gives this host up for it.
 
     Returns ``expected``. Raises ``CommandExecutionError``, which names the roles that didn't start.
 
     CLI Example: ``salt mgmt2 cmha_roles.wait '[HOSTMONITOR, SERVICEMONITOR]'``
     """
-    return cmha_roles.wait(expected, timeout, watch)
+    return cmha_roles.wait(expected, timeout, watch, resource)
 
 
 def expect(more: list[str]) -> list[str]:

@@ -223,10 +223,16 @@ class Proof:
         line = f"{action.site} {action.pair['pair']}: wait for the roles"
         try:
             with action.master.printed(line), progress.explained_by(lambda: _STOPPED_ROLES):
-                action.master.need([host], "cmha_roles.wait", roles, seconds)
+                action.master.need(
+                    [host], "cmha_roles.wait", roles, seconds, resource=action.resource
+                )
         except HostError as error:
             if error.findings[0].code != "host-error":
                 raise
+            where = action.master.need([host], "crm.started", action.resource)[host]
+            if where != [node]:  # the agent itself is gone, which no forgotten role would cure
+                there = " and ".join(where) or "no host"
+                raise error.retold(f"{error}. Pacemaker now reports it on {there}") from None
             hosts = ",".join(action.hosts)
             advice = f"if that is intended, run: salt -L {hosts} cmha_roles.forget"
             missing = Finding("roles-missing", ERROR, f"on {error}", None if down else advice, host)

@@ -294,9 +294,20 @@ class _Jobs:
     def cmha_served_settle_failure(self, verdict):
         self.host.failed_start.verdict = verdict
 
-    def cmha_roles_wait(self, roles, seconds):
-        if not self._wait(lambda: self.host.roles >= set(roles), seconds):
-            raise HostError(f"{self.host.name}: roles are missing")
+    def cmha_roles_wait(self, roles, seconds, resource):
+        if not self._wait_for_roles(roles, seconds):
+            raise HostError(f"{self.host.name}: roles of {resource} are missing")
+
+    def _wait_for_roles(self, roles, seconds):
+        """While Pacemaker keeps the agent here."""
+
+        def is_given_up():
+            return self.pair.where is not self.host and bool(
+                self.pair.where or self.pair.is_at_rest
+            )
+
+        self._wait(lambda: self.host.roles >= set(roles) or is_given_up(), seconds)
+        return self.host.roles >= set(roles)
 
     # --- steps -----------------------------------------------------------------------------------
 
@@ -462,7 +473,7 @@ class _Jobs:
         self._need_cluster()
         pair, origin = self.pair, self.pair.where
         has_come = self._move_to(pair.host(node))
-        if has_come and self._wait(lambda: self.host.roles >= set(roles), STARTED_SECONDS):
+        if has_come and self._wait_for_roles(roles, STARTED_SECONDS):
             return {"away": 1.0, "seen_by": "a client", "started": [node], "overcome": []}
         if has_come:
             self._move_to(origin)

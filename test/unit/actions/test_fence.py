@@ -256,7 +256,7 @@ def with_roles(pair, roles):
 
 def test_fencing_has_ended_when_the_roles_run_on_the_peer(fence, pair):
     with_roles(pair, ["A", "B"])
-    pair.answers["cmha_roles.wait"] = lambda host, roles, timeout: roles
+    pair.answers["cmha_roles.wait"] = lambda host, roles, timeout, resource: roles
     assert fence(confirm=True)["done"][-1] == "roles on cms2: A, B"
 
 

@@ -351,6 +351,21 @@ def test_a_restart(pair, restart, actions):
     assert actions == ["cmha_restart.restart h1", "cmha.verify h1+h2"]
 
 
+def test_an_agent_that_pacemaker_gives_up_is_not_told_as_missing_roles(pair, restart):
+    def wait(*_, resource):
+        pair.where = ["cms2"]
+        fails(f"h1: {resource} failed to start on cms1")()
+
+    pair.more = {"h1": {"roles": {"running": ["HOSTMONITOR"], "last_seen": {}, "time": 1}}}
+    pair.answers["cmha_roles.wait"] = wait
+    error = restart()["error"]
+    assert ("cm failed to start" in error, "on cms2" in error, "forget" in error) == (
+        True,
+        True,
+        False,
+    )
+
+
 def test_a_restart_waits_for_the_roles(pair, restart):
     pair.more = {"h1": {"roles": {"running": ["HOSTMONITOR"], "last_seen": {}, "time": 1}}}
     assert restart()["steps"][-1].endswith("and has its roles (HOSTMONITOR)")

@@ -173,18 +173,15 @@ def test_a_clock_that_was_ahead_hides_no_role_for_good(look):
 
 
 @pytest.fixture
-def wait(hosts):
+def wait(hosts, clock):
     """Waits for A and B, whose ages are a function of the time; returns when it has ended."""
 
     def waited(ages):
-        host, now = hosts["a"], [0.0]
+        host = hosts["a"]
         host.__grains__ = {"id": "a"}
-        host.time = SimpleNamespace(
-            monotonic=lambda: now[0], sleep=lambda seconds: now.__setitem__(0, now[0] + seconds)
-        )
-        host._ages = lambda: ages(now[0])
+        host._ages = lambda: ages(clock.monotonic())
         host.wait(["A", "B"], 60)
-        return now[0]
+        return clock.monotonic()
 
     return waited
 

@@ -1,6 +1,7 @@
 """A move as a client of the service sees it."""
 
 import contextlib
+from types import SimpleNamespace
 
 import pytest
 from salt.exceptions import CommandExecutionError
@@ -13,6 +14,7 @@ def host(load_file, clock, monkeypatch):
     """The module cmha_move on cms1."""
     module = load_file("host/actions/cmha_move.py", salt={}, grains={"id": "cms1"})
     module.time = clock
+    module.__salt__["crm_resource.Stay"] = lambda *_: SimpleNamespace(find_end=lambda: None)
     monkeypatch.setattr("_cmha.cloudera.client_check.fault", lambda _: None)
     return module
 
@@ -236,7 +238,7 @@ def with_roles(host, clock, second_comes):
         ["A"] * (now() > 5) + ["B"] * (now() > second_comes)
     )
 
-    def wait(_roles, timeout, watch):
+    def wait(_roles, timeout, watch, _resource):
         while not watch():
             if now() > timeout:
                 raise CommandExecutionError("B didn't start")
@@ -286,6 +288,5 @@ def test_a_move_tells_of_a_refusal_that_is_new_and_lasts(  # noqa: PLR0917
         )
 
     monkeypatch.setattr("_cmha.cloudera.client_check.fault", fault)
-    monkeypatch.setattr("_cmha.util.polling.time", clock)
     moving(host, clock, answers_from=4)
     assert host.move("cm", "cms1", ["192.0.2.11"], 7180).get("refusal") == refusal

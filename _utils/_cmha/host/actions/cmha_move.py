@@ -10,7 +10,7 @@ from _cmha.cloudera import client_check
 from _cmha.host.cloudera import cmha_failed_start, cmha_page, cmha_roles, scm_active
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_resource
-from _cmha.host.pacemaker.crm_resource import StartFailed
+from _cmha.host.pacemaker.crm_resource import MoveFailed, StartFailed
 from _cmha.pacemaker import crm_mon
 from _cmha.util import polling
 
@@ -46,12 +46,12 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
     def answered():
         try:
             if roles:
-                cmha_roles.wait(roles, timeout, client.ask)
-            client.ask_until_answered(timeout)
+                cmha_roles.wait(roles, timeout, client.ask, resource)
+            client.ask_until_answered(timeout, crm_resource.Stay(resource, node).find_end)
         except CommandExecutionError as error:
             if served:
                 raise  # it goes back to where somebody answered
-            late.append(StartFailed(str(error)))
+            late.append(error if isinstance(error, MoveFailed) else StartFailed(str(error)))
 
     try:
         started = crm_resource.move(resource, node, timeout, watch=watch, until=answered)
@@ -132,12 +132,10 @@ class _Client:
         self._last_answer, self._answerer, self.is_missing = now, answerer, False
         return True
 
-    def ask_until_answered(self, timeout):
-        end = time.monotonic() + timeout
-        while not self.ask():
-            if time.monotonic() > end:
-                raise CommandExecutionError(
-                    f"{__grains__['id']}: the resource is started, but the service didn't answer within "
-                    f"{timeout} s"
-                )
-            time.sleep(_PAUSE)
+    def ask_until_answered(self, timeout, find_end=lambda: None):
+        waited = polling.until(self.ask, timeout, _PAUSE, find_obstacle=lambda _: find_end())
+        if not waited:
+            raise waited.obstacle or CommandExecutionError(
+                f"{__grains__['id']}: the resource is started, but the service didn't answer within "
+                f"{timeout} s"
+            )

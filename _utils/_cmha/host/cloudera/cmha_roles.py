@@ -13,7 +13,9 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.cloudera import roles
 from _cmha.host.dunders import __grains__, __opts__
+from _cmha.host.pacemaker import crm, crm_resource
 from _cmha.host.system import cmha_bounded
+from _cmha.util import polling
 from _cmha.util.deadline import try_within
 
 _PROCESSES = "/proc"
@@ -42,22 +44,33 @@ def started() -> dict[str, float]:
 
 
 def wait(
-    expected: list[str], timeout: float = 600, watch: Callable[[], object] | None = None
+    expected: list[str],
+    timeout: float = 600,
+    watch: Callable[[], object] | None = None,
+    resource: str | None = None,
 ) -> list[str]:
-    """Wait until roles run here, each with a process that has lived for three seconds."""
-    end = time.monotonic() + timeout + _STEADY_SECONDS
-    while True:
+    """Wait until roles run here, each with a process that has lived for three seconds; but only while
+    Pacemaker keeps their agent, the ``resource``, on this host."""
+
+    def list_missing() -> list[str]:
         if watch:
             watch()
-        missing = sorted(set(expected) - _steady(_ages() or {}))
-        if not missing:
-            return expected
-        if time.monotonic() > end:
-            raise CommandExecutionError(
-                f"{__grains__['id']}: the agent runs, but these roles didn't start within {timeout} s: "
-                f"{', '.join(missing)} (see /var/log/cloudera-scm-agent there)"
-            )
-        time.sleep(_PAUSE_SECONDS)
+        return sorted(set(expected) - _steady(_ages() or {}))
+
+    stay = crm_resource.Stay(resource, crm.node()) if resource else None
+    waited = polling.until(
+        list_missing,
+        timeout + _STEADY_SECONDS,
+        _PAUSE_SECONDS,
+        is_reached=lambda missing: not missing,
+        find_obstacle=lambda _: stay and stay.find_end(),
+    )
+    if waited:
+        return expected
+    raise waited.obstacle or CommandExecutionError(
+        f"{__grains__['id']}: the agent runs, but these roles didn't start within {timeout} s: "
+        f"{', '.join(waited.seen)} (see /var/log/cloudera-scm-agent there)"
+    )
 
 
 def seen(mark: str | None = roles.MARK) -> dict[str, Any] | None:

@@ -4,7 +4,10 @@ What is done to a resource of Pacemaker's: move it, forget its failures, ask its
 Named after the tool that does it, ``crm_resource(8)``.
 """
 
+from __future__ import annotations
+
 import contextlib
+import math
 import time
 
 from salt.exceptions import CommandExecutionError
@@ -14,6 +17,7 @@ from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
+from _cmha.util import polling
 
 # Seconds for which a cluster rests that won't do anything more
 _PATIENCE = 10
@@ -50,7 +54,7 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
             begin_move(resource, node)
             _wait_for_start(resource, node, timeout, watch, failed_before)
             _wait_for_more(until)
-    except _MoveFailed as error:
+    except MoveFailed as error:
         if keep:
             raise
 
@@ -112,12 +116,10 @@ def wait(timeout=600):
         answer = _wait_until(end)
     if crm_commands.is_unknown(answer):
         # before Pacemaker 1.1.13
-        while not crm.settled():
-            if time.monotonic() > end:
-                raise CommandExecutionError(
-                    f"{__grains__['id']}: {doing} failed: the cluster is still busy"
-                )
-            time.sleep(0.5)
+        if not polling.until(crm.settled, end - time.monotonic()):
+            raise CommandExecutionError(
+                f"{__grains__['id']}: {doing} failed: the cluster is still busy"
+            )
     elif answer["retcode"] != 0:
         _raise_failed(doing, answer)
     return True
@@ -187,11 +189,11 @@ def _raise_failed(doing, answer):
 # --- how a move goes -----------------------------------------------------------------------------
 
 
-class _MoveFailed(CommandExecutionError):
+class MoveFailed(CommandExecutionError):
     """A move that was begun, and didn't end as it should."""
 
 
-class StartFailed(_MoveFailed):
+class StartFailed(MoveFailed):
     """The move's target has had its turn, and has failed. A stop that fails elsewhere says nothing of it."""
 
     def __init__(self, line: str, reason: str = "", failed_at: float = 0) -> None:
@@ -243,14 +245,13 @@ class _StartLimit:
 
 
 def _wait_for_start(resource, node, timeout, watch, failed_before):
-    limit, rests = _StartLimit(resource, [node], timeout), 0
-    while not _has_come_up(resource, node, seen := crm.status()):
+    limit, rests = _StartLimit(resource, [node], timeout), polling.Streak()
+
+    def find_obstacle(seen):
         failures = _failed_since(failed_before, seen)
-        for each in failures:
-            if each["resource"] == resource:
-                _raise_what_no_waiting_ends(resource, node, each, seen["resources"][resource])
-        rests = rests + 1 if crm.settled() else 0
-        if rests > _PATIENCE:
+        if final := _find_final_failure(resource, node, failures, seen):
+            return final
+        if rests.count_looks(crm.settled()) > _PATIENCE:
             others = [f"{each['resource']} ({_failure_line(each)})" for each in failures]
             why = f", because these resources failed: {', '.join(others)}" if others else ""
             line = (
@@ -258,25 +259,71 @@ def _wait_for_start(resource, node, timeout, watch, failed_before):
                 f"{_is_where(resource, seen)}"
             )
             for each in (each for each in failures if each["node"] == node):
-                raise StartFailed(line, f"{each['resource']}: {crm_mon.failure(each)}")
-            raise _MoveFailed(line)
+                return StartFailed(line, f"{each['resource']}: {crm_mon.failure(each)}")
+            return MoveFailed(line)
         if limit.is_over(seen):
             line = (
                 f"{__grains__['id']}: {resource} didn't start on {node} within {timeout} s; "
                 f"{_is_where(resource, seen)}"
             )
             if seen["resources"][resource]["nodes"] == [node]:
-                raise StartFailed(line, f"the start didn't finish within {timeout} s")
-            raise _MoveFailed(line)
-        _pause(watch)
+                return StartFailed(line, f"the start didn't finish within {timeout} s")
+            return MoveFailed(line)
+        return None
+
+    waited = _follow(lambda seen: _has_come_up(resource, node, seen), find_obstacle, watch)
+    if not waited:
+        raise waited.obstacle
 
 
 def _wait_for_more(until):
     try:
         if until:
             until()
+    except MoveFailed:
+        raise
     except CommandExecutionError as error:
+        crm.without_cluster()  # a host that leaves its cluster says nothing about a start there
         raise StartFailed(str(error)) from None
+
+
+class Stay:
+    """Of a resource that has started on a node, for who waits there for more than that start."""
+
+    def __init__(self, resource: str, node: str) -> None:
+        self._resource, self._node = resource, node
+        self._failed_before: list[dict] | None = None
+        self._rests, self._next_look = polling.Streak(), 0.0
+
+    def find_end(self) -> CommandExecutionError | None:
+        """Why Pacemaker has given the node up, if it has. A restart in place is no end."""
+        if time.monotonic() < self._next_look:
+            return None
+        try:
+            seen = crm.status()
+        except CommandExecutionError as error:
+            return None if crm.running() else error
+        finally:
+            self._next_look = time.monotonic() + 1
+        resource, node = self._resource, self._node
+        if self._failed_before is None:
+            self._failed_before = seen["failures"]
+        failures = _failed_since(self._failed_before, seen)
+        if final := _find_final_failure(resource, node, failures, seen):
+            return final
+        nodes = seen["resources"][resource]["nodes"]
+        is_left_stopped = self._rests.count_looks(not nodes and crm.settled()) > _PATIENCE
+        if node in nodes or not (nodes or is_left_stopped):
+            return None
+        line = (
+            f"{__grains__['id']}: {resource} started on {node}, but Pacemaker has stopped it there"
+        )
+        for each in (each for each in failures if each["node"] == node):
+            return StartFailed(
+                f"{line}, because {each['resource']} failed ({_failure_line(each)})",
+                f"{each['resource']}: {crm_mon.failure(each)}",
+            )
+        return MoveFailed(line)
 
 
 def _has_come_up(resource, node, seen):
@@ -299,36 +346,50 @@ def _failed_since(before, seen):
     return [each for each in seen["failures"] if each not in before]
 
 
-def _raise_what_no_waiting_ends(resource, node, failure, found):
+def _find_final_failure(resource, node, failures, seen):
+    """The error of the first failure that no waiting ends."""
+    found = seen["resources"][resource]
+    errors = (
+        _judge(resource, node, each, found) for each in failures if each["resource"] == resource
+    )
+    return next(filter(None, errors), None)
+
+
+def _judge(resource, node, failure, found):
     if failure["task"] == "stop" and not found["blocked"]:
-        return  # the node is fenced
+        return None  # the node is fenced
     if (failure["task"], failure["node"]) == ("stop", node):
-        raise StartFailed(  # whatever started there, has to be ended there, and not where it was
+        return StartFailed(  # whatever started there, has to be ended there, and not where it was
             f"{__grains__['id']}: {resource} failed to start on {node}, and then failed to stop there: "
             f"{failure['reason']}; {crm_mon.how_to_mend(failure)}",
             f"it failed to start, and then failed to stop ({failure['reason']})",
         )
     if failure["task"] == "stop":
-        raise CommandExecutionError(
+        return CommandExecutionError(
             f"{__grains__['id']}: {resource} failed to stop on {failure['node']}: {failure['reason']}; "
             f"the resource is now blocked. Kill its processes on that node, see {crm_mon.logs(resource)} "
             f"for the cause, then run crm_resource --cleanup --resource {resource}"
         )
     if (failure["task"], failure["node"]) == ("start", node):
-        raise StartFailed(
+        return StartFailed(
             f"{__grains__['id']}: {resource} failed to start on {node}: {failure['reason']}; "
             f"{crm_mon.how_to_mend(failure)}",
             f"its start failed ({failure['reason']})",
         )
+    return None
 
 
-def _pause(watch):
-    end = time.monotonic() + 1
-    for _ in range(10):
-        watch()
-        time.sleep(0.1)
-        if time.monotonic() > end:  # a slow page mustn't keep the next look at the cluster waiting
-            return
+def _follow(is_reached, find_obstacle, watch):
+    """Looks at the cluster each second, and calls ``watch`` ten times in between. A slow page mustn't keep
+    the next look waiting. The time limit is among the obstacles, since it depends on what is seen."""
+
+    def pause():
+        polling.until(watch, 0.85, 0.1, is_reached=lambda _: False)
+        return 0.1
+
+    return polling.until(
+        crm.status, math.inf, pause, is_reached=is_reached, find_obstacle=find_obstacle
+    )
 
 
 def _taken_back(resource, before, timeout, watch, brought):
@@ -376,10 +437,9 @@ def _is_back(resource, before, timeout, watch, brought):
 
 def _comes_to_be(is_so, limit, watch=lambda: None):
     """Whether something is seen in time, and before the cluster has nothing left to do."""
-    rests = 0
-    while not is_so(seen := crm.status()):
-        rests = rests + 1 if crm.settled() else 0
-        if rests > _PATIENCE or limit.is_over(seen):
-            return False
-        _pause(watch)
-    return True
+    rests = polling.Streak()
+
+    def is_in_vain(seen):
+        return rests.count_looks(crm.settled()) > _PATIENCE or limit.is_over(seen)
+
+    return _follow(is_so, is_in_vain, watch).is_reached
