@@ -39,18 +39,21 @@ def cleanup(resource=None, node=None):
     return crm_resource.cleanup(resource, node)
 
 
-def wait(timeout=600):
+def wait(timeout=600, with_devices=True):
     """
     Wait until the cluster is idle.
 
     timeout
         Seconds to wait.
+    with_devices
+        With ``False``, actions on fence devices aren't awaited, and the wait ends when a fencing has failed
+        that another resource needs.
 
     Returns ``True``. Raises ``CommandExecutionError`` when the cluster is still busy.
 
     CLI Example: ``salt 'cms1*' crm_resource.wait timeout=120``
     """
-    return crm_resource.wait(timeout)
+    return crm_resource.wait(timeout, with_devices)
 
 
 def comes_up(resource, node, timeout=600):

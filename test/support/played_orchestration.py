@@ -242,7 +242,7 @@ class Host(simulated_minions.Host):
     def _crm_forecast_ended_alone(self, _):
         return False
 
-    def _crm_resource_wait(self, _):
+    def _crm_resource_wait(self, _, **__):
         return True
 
     def _cmha_daemons_not_in_repositories(self, _):

@@ -375,7 +375,9 @@ class _Fence(Drilling):
 
     def _has_started(self, peer):
         peer_host = self.host_of[peer]
-        self.master.need([peer_host], "crm_resource.wait", self.pair["timeouts"]["started"])
+        self.master.need(
+            [peer_host], "crm_resource.wait", self.pair["timeouts"]["started"], with_devices=False
+        )
         return bool(self.master.need([peer_host], "crm.started", self.resource)[peer_host])
 
     def _follow(self, proven, action, peer, done):

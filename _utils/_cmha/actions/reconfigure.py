@@ -352,7 +352,7 @@ class _Reconfiguration(Pair):
             )
 
     def _need_it_active_on(self, host, active):
-        self.master.need([host], "crm_resource.wait", 60)
+        self.master.need([host], "crm_resource.wait", 60, with_devices=False)
         where = self.master.need([host], "crm.started", self.resource)[host]
         if where != [active]:
             seen = f"on {' and '.join(where)}" if where else "nowhere"

@@ -190,7 +190,9 @@ class Rejoin(Pair):
         with self.step(f"stop Pacemaker and Corosync on {host}", [host]):
             self.master.need([host], "cmha_corosync.leave")
         done.append(f"{host} is out of its cluster again")
-        self.master.need([peer_host], "crm_resource.wait", self.pair["timeouts"]["started"])
+        self.master.need(
+            [peer_host], "crm_resource.wait", self.pair["timeouts"]["started"], with_devices=False
+        )
         proven.wait([peer_host])
 
     def _forgive(self, report, peer, done):

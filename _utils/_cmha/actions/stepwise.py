@@ -78,7 +78,7 @@ class Stepwise(Pair):
         """Waits until Pacemaker has done what it was told, and the service answers. Returns its node."""
         seconds = _MOST_OPERATIONS * self.pair["timeouts"]["started"]
         with self.showing_what_is_awaited(host, leaving):
-            self.master.need([host], "crm_resource.wait", seconds)
+            self.master.need([host], "crm_resource.wait", seconds, with_devices=False)
         return proven.wait(self.members(proven.report))
 
     def outlook(self, proven: proof.Proof | None) -> str | None:

@@ -269,7 +269,7 @@ class _Jobs:
 
     # --- waits -----------------------------------------------------------------------------------
 
-    def crm_resource_wait(self, seconds):
+    def crm_resource_wait(self, seconds, **_):
         self._wait(lambda: self.pair.is_at_rest, seconds)
 
     def crm_resource_comes_up(self, _resource, _node, seconds):

@@ -43,6 +43,12 @@ def kill_holder(pair):
     pair.answers["test.ping"] = ping
 
 
+def test_a_resume_does_not_wait_for_fence_devices(stopped):
+    asked = []
+    stopped.answers["crm_resource.wait"] = lambda host, seconds, **options: asked.append(options)
+    assert (resume()["error"], asked) == (None, [{"with_devices": False}])
+
+
 # --- where it starts -----------------------------------------------------------------------------
 
 

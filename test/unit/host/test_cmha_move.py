@@ -99,7 +99,7 @@ def moving(host, clock, answers_from, failures=lambda now: []):
             "crm.started": lambda _: ["x"] if clock.monotonic() > 2 else [],
             "crm.status": lambda: {"failures": failures(clock.monotonic())},
             "crm_resource.cleanup": lambda *arguments: asked.append(("cleanup", *arguments)),
-            "crm_resource.wait": lambda timeout: asked.append(("wait", timeout)),
+            "crm_resource.wait": lambda timeout, **_: asked.append(("wait", timeout)),
             "scm_active.owner": lambda service, since: f"owner of {service}",
         }
     )

@@ -205,6 +205,59 @@ def test_any_other_wait_lasts_as_long_as_an_action_is_pending(
     assert clock.monotonic() == 95
 
 
+DEVICE = (
+    '<resource id="bmc" resource_agent="stonith:fence_ipmilan" role="Starting" pending="Starting"/>'
+)
+FENCING_FAILED = '<fence_history><fence_event target="cms1" status="failed"/></fence_history>'
+
+
+@pytest.fixture
+def dead_bmc(crm_resource, cluster, clock):
+    """Its device tries to start for two minutes. Returns the list of what else the scheduler has to do."""
+    due = []
+    cluster.mon = cluster.mon.replace("</resources>", f"{DEVICE}</resources>")
+    cluster.controller = "S_TRANSITION_ENGINE"
+    be_busy(cluster, clock, 120)
+    crm_resource.__salt__["crm_scheduler.predict"] = lambda _: [
+        {"action": action, "what": what} for action, what in [("Start", "bmc"), *due]
+    ]
+    return due
+
+
+def test_a_wait_for_the_service_does_not_wait_for_a_fence_device(crm_resource, clock, dead_bmc):
+    assert crm_resource.wait(600, with_devices=False) is True
+    assert clock.monotonic() < 5
+    assert crm_resource.wait(600) is True
+    assert clock.monotonic() == 120
+
+
+@pytest.mark.parametrize("what", ["a start is due", "a stop is pending", "no forecast", "no DC"])
+def test_beside_a_fence_device_all_else_is_awaited(crm_resource, cluster, clock, dead_bmc, what):
+    if what == "a start is due":
+        dead_bmc.append(("Start", "cm"))
+    elif what == "a stop is pending":
+        cluster.mon = cluster.mon.replace('role="Started"', 'role="Started" pending="Stopping"')
+    elif what == "no forecast":
+        crm_resource.__salt__["crm_scheduler.predict"] = lambda _: None
+    else:
+        cluster.mon = cluster.mon.replace('present="true"', 'present="false"')
+    assert crm_resource.wait(600, with_devices=False) is True
+    assert clock.monotonic() == 120
+
+
+def test_a_wait_ends_when_a_fencing_fails_that_the_service_needs(
+    crm_resource, cluster, clock, dead_bmc
+):
+    cluster.mon = cluster.mon.replace('online="true"', 'online="false" unclean="true"', 1)
+    cluster.mon = cluster.mon.replace("</resources>", f"</resources>{FENCING_FAILED}")
+    dead_bmc.append(("Fence", "cms1"))
+    assert crm_resource.wait(600, with_devices=False) is True
+    dead_bmc.append(("Move", "cm"))
+    with pytest.raises(CommandExecutionError, match="fencing of cms1 has failed"):
+        crm_resource.wait(600, with_devices=False)
+    assert clock.monotonic() < 10
+
+
 def test_a_wait_outlasts_a_status_that_cannot_be_read(crm_resource, cluster, clock):
     cluster._crm_mon = lambda *_: (102, "Transport endpoint is not connected")
     be_busy(cluster, clock, 35)

@@ -73,7 +73,8 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
     over = [each for each in _failed(resource, node) if each not in failed_before]
     if over:
         crm_resource.cleanup(resource, node)
-        crm_resource.wait(timeout)  # Pacemaker has forgotten where it runs, and probes
+        # Pacemaker has forgotten where it runs, and probes
+        crm_resource.wait(timeout, with_devices=False)
     refusal = _find_lasting_refusal(pages) if was_admitted else None
     return {
         **({"refusal": refusal} if refusal else {}),

@@ -12,15 +12,19 @@ import time
 
 from salt.exceptions import CommandExecutionError
 
+from _cmha.checks import status_fencing
 from _cmha.host.dunders import __grains__
-from _cmha.host.pacemaker import cmha_resource_agent, crm
+from _cmha.host.pacemaker import cmha_resource_agent, crm, crm_scheduler
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
-from _cmha.pacemaker import crm_mon
+from _cmha.pacemaker import crm_mon, fence_agents
 from _cmha.util import polling
 
 # Seconds for which a cluster rests that won't do anything more
 _PATIENCE = 10
+
+# Seconds for one ``crm_resource --wait``, where a fence device may be all that it waits for
+_SHORT_TURN = 4
 
 # Seconds that crm_resource has beside those that it was told itself
 _USUAL = 30
@@ -101,33 +105,48 @@ def cleanup(resource=None, node=None):
     return True
 
 
-def wait(timeout=600):
-    """Wait until the cluster has nothing left to do.
+def wait(timeout=600, with_devices=True):
+    """Wait until the cluster has nothing left to do; unless ``with_devices``, but for its fence devices.
 
     Source: ``crm_resource(8)``.
     """
     crm.without_cluster()
     end = time.monotonic() + int(timeout)
     doing = f"waiting {timeout} s for the cluster to become idle"
-    answer = _wait_until(end)
-    while answer["retcode"] in _WAIT_TIMEOUT_CODES and time.monotonic() < end:
-        if _rests_with_unmanaged_failure():
+    turn = _PATIENCE if with_devices else _SHORT_TURN
+
+    def is_over(answer):
+        if answer["retcode"] not in _WAIT_TIMEOUT_CODES:
             return True
-        answer = _wait_until(end)
+        return _rests_with_unmanaged_failure() or not (with_devices or _has_work_beside_devices())
+
+    waited = polling.until(
+        lambda: _wait_for_a_turn(min(turn, end - time.monotonic())),
+        int(timeout),
+        0,
+        is_reached=is_over,
+        find_obstacle=lambda _: not with_devices and _list_fenced_in_vain(),
+    )
+    answer = waited.seen
+    if waited.obstacle:
+        raise CommandExecutionError(
+            f"{__grains__['id']}: Pacemaker can't continue, because the fencing of "
+            f"{' and '.join(waited.obstacle)} has failed; see salt-run cmha.status"
+        )
     if crm_commands.is_unknown(answer):
         # before Pacemaker 1.1.13
         if not polling.until(crm.settled, end - time.monotonic()):
             raise CommandExecutionError(
                 f"{__grains__['id']}: {doing} failed: the cluster is still busy"
             )
-    elif answer["retcode"] != 0:
+    elif not waited or answer["retcode"] not in (0, *_WAIT_TIMEOUT_CODES):
         _raise_failed(doing, answer)
     return True
 
 
-def _wait_until(end):
-    """One turn of ``crm_resource --wait``, which has its own limit, and says what it waited for."""
-    seconds = max(1, min(_PATIENCE, round(end - time.monotonic())))  # 0 would mean an hour
+def _wait_for_a_turn(seconds):
+    """Of ``crm_resource --wait``, which has its own limit, and says what it waited for."""
+    seconds = max(1, round(seconds))  # 0 would mean an hour
     return cmha_bounded.run(
         ["crm_resource", "--wait", f"--timeout={seconds}s"], seconds=seconds + _USUAL
     )
@@ -141,6 +160,30 @@ def _rests_with_unmanaged_failure():
     except CommandExecutionError:
         return False
     return any(each["failed"] and not each["managed"] for each in resources) and crm.settled()
+
+
+def _has_work_beside_devices():
+    """Or may have. A device whose BMC is dead keeps Pacemaker busy for minutes, and holds nothing else up."""
+    try:
+        seen = crm.status()
+        others = {
+            name: each
+            for name, each in seen["resources"].items()
+            if not fence_agents.can_fence(each["agent"])
+        }
+        if not seen["dc"] or any(each["pending"] for each in others.values()):
+            return True
+        effects = crm_scheduler.predict(crm.query_unmasked()[0])
+    except CommandExecutionError:
+        return True
+    return effects is None or any(each["what"].partition(":")[0] in others for each in effects)
+
+
+def _list_fenced_in_vain():
+    try:
+        return status_fencing.seen(crm.status(), {}).get("in_vain")
+    except CommandExecutionError:
+        return None
 
 
 def comes_up(resource, node, timeout=600):
