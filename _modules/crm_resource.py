@@ -7,7 +7,7 @@ _cmha.refresh()
 from _cmha.host.pacemaker import crm_resource
 
 
-def clear(resource, node=None):
+def clear(resource, node=None, only_own=False):
     """
     Remove the location constraints that moves of a resource have left behind.
 
@@ -15,12 +15,14 @@ def clear(resource, node=None):
         Id of a resource.
     node
         Only the constraints for this node; all of them by default.
+    only_own
+        Only the constraint of a move of cmha's, on whichever node.
 
     Returns ``True``. Raises ``CommandExecutionError``.
 
     CLI Example: ``salt 'cms1*' crm_resource.clear cloudera-scm-server``
     """
-    return crm_resource.clear(resource, node)
+    return crm_resource.clear(resource, node, only_own)
 
 
 def cleanup(resource=None, node=None):

@@ -89,6 +89,8 @@ def load(path, utils=None, **dunders):
         dunders["salt"].setdefault("cmha_logs.watch", lambda name: None)
         dunders["salt"].setdefault("cmha_logs.forget", lambda: None)
         dunders["salt"].setdefault("cmha_logs.errors", list)
+        dunders["salt"].setdefault("move_lock.held", contextlib.nullcontext)
+        dunders["salt"].setdefault("move_lock.is_held", lambda: False)
         dunders["salt"].setdefault("cmha_served.last", lambda: None)
         for name in ("seen", "note_failures", "note", "end"):
             dunders["salt"].setdefault(f"cmha_failed_start.{name}", lambda *_: None)

@@ -4,6 +4,10 @@
 cibadmin:
   query: 1.1.8
   modify: 1.1.8
+  create: 1.1.8
+  delete: 1.1.8
+  scope: 1.1.8
+  xml-text: 1.1.8
   xpath: 1.1.8
   patch: 1.1.8
   xml-pipe: 1.1.8
@@ -18,7 +22,6 @@ crm_resource:
   force-check: 1.1.8
   force-start: 1.1.8
   force-stop: 1.1.8
-  move: 1.1.8
   cleanup: 1.1.8
   refresh: 1.1.8
   show-metadata: 1.1.8

@@ -56,7 +56,7 @@ class Pair:
             },
             **dict.fromkeys(("cmha_corosync.stop", "cmha_corosync.leave"), self.stop),
             "crm.feature_set": lambda host: self.feature_sets[host],
-            "crm_resource.clear": lambda host, resource, node=None: self.leftovers.clear(),
+            "crm_resource.clear": lambda host, resource, **_: self.leftovers.clear(),
             "crm.plan": self.plan,
             "crm_forecast.after_move": lambda host, _, node: [self.drawn_to or node],
             "crm_forecast.after_return": lambda host, _, node, cleared: self.then or self.where,

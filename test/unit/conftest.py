@@ -57,6 +57,14 @@ def without_version(xml):
     return re.sub(r'(epoch|num_updates)="\d+"', "", xml)
 
 
+def as_crm_resource(command):
+    """cmha makes a move's constraint with cibadmin. This is the command that has the same effect."""
+    if command[:2] != ["cibadmin", "--create"]:
+        return command
+    location = ElementTree.fromstring(command[-1]).attrib
+    return ["crm_resource", "--move", "--resource", location["rsc"], "--node", location["node"]]
+
+
 class Cluster:
     """What the commands of Pacemaker do, as far as the module asks for it."""
 
@@ -84,7 +92,7 @@ class Cluster:
         assert all(isinstance(word, str) for word in command)
         assert options["python_shell"] is False
         assert options["output_loglevel"] == "quiet"
-        self.commands.append(command)
+        self.commands.append(as_crm_resource(command))
         self.stdins.append(stdin)
         code, text = self.answer(command, stdin) if self.is_running else (102, "")
         output, error = (text, "") if code in (0, 1) else ("", text)
@@ -113,6 +121,8 @@ class Cluster:
         )
 
     def _cibadmin(self, command, stdin):
+        if "--create" in command:
+            return self._crm_resource(as_crm_resource(command), stdin)
         return self._patch(stdin) if "--patch" in command else (0, self.cib)
 
     def _patch(self, stdin):

@@ -135,6 +135,8 @@ def _advised(
         cured |= cures.OF_A_LOSS
     if any(finding.subject in step.resources for step in plan.steps if step.kind is Kind.MOUNT):
         cured.add("directory-not-mounted")
+    if any(finding.subject in step.resources for step in plan.steps if step.kind is Kind.CLEAR):
+        cured.add("move-constraint-left")
     if report["service"].get("is_tried_again") and finding.subject == report["service"]["resource"]:
         cured.discard("resource-failed")  # its own advice names the logs
     if finding.code not in cured:

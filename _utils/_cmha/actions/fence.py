@@ -247,6 +247,7 @@ class _Fence(Drilling):
                 return done
             if runs_here:
                 self.refuse_if_database_refuses(name, peer)
+            self.clear_own_move_and_tell(report, done["done"])
             with proof.watching(self, report) as proven:
                 began = time.monotonic()
                 self._fence(name, peer, done["done"])

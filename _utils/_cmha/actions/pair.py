@@ -6,7 +6,16 @@ import contextlib
 import logging
 
 from _cmha.actions import managed_hosts, recording, role_notes, second_look
-from _cmha.checks import awaited, failed_start, gate, next_start, site_server, standby, stop_by_hand
+from _cmha.checks import (
+    awaited,
+    failed_start,
+    gate,
+    move_constraints,
+    next_start,
+    site_server,
+    standby,
+    stop_by_hand,
+)
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
@@ -18,7 +27,7 @@ from _cmha.master.client import HostError, Interrupted, Master, is_outdated
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import known_pause, server_version
 from _cmha.util import refused_logins, tcp
-from _cmha.util.findings import ERROR, Concern, Finding, join, summarize, to_warnings
+from _cmha.util.findings import ERROR, WARNING, Concern, Finding, join, summarize, to_warnings
 
 log = logging.getLogger(__name__)
 
@@ -522,7 +531,31 @@ class Pair:
             )
 
     def move_constraints(self, report):
-        return [each for each in report["leftovers"] if each["resource"] == self.resource]
+        """Also that of a move which is still under way: another move takes its place."""
+        found = [*report["leftovers"], *report.get("moving", ())]
+        return [each for each in found if each["resource"] == self.resource]
+
+    def clear_own_move(self, report: dict) -> "str | None":
+        """Clears the constraint that a move of cmha's has left, and returns its id. A failure is only a
+        warning: it mustn't keep anybody from a repair."""
+        own = move_constraints.find_own(report)
+        if not own:
+            return None
+        try:
+            host = self._live_host(report)
+            self.master.need([host], "crm_resource.clear", self.resource, only_own=True)
+        except Interrupted:
+            raise
+        except HostError as error:
+            text = f"the constraint {own['id']} of an interrupted move wasn't cleared: {error}"
+            self.warn_of(Finding("move-constraint-left", WARNING, text, subject=own["id"]))
+            return None
+        return own["id"]
+
+    def clear_own_move_and_tell(self, report: dict, done: list[str]) -> None:
+        """As ``clear_own_move``; adds a line to ``done``."""
+        if own := self.clear_own_move(report):
+            done.append(f"{own}, a constraint that an interrupted move left behind, is cleared")
 
     def clear_moves(self, report):
         """Clears what interrupted moves have left behind; returns its ids."""

@@ -126,6 +126,7 @@ class _Patch(Stepwise):
         self._tell_of_other_run()
         is_continued = self.confirm and self.progress.saved
         report = self._catch_up() if is_continued else self._status()
+        report = self.without_own_constraint(report, self._status)
         active, out = self.active_node(report), self._out(report)
         # a standby with a crash loop would get the service, and the only sound host would then be out
         self._old_loops = {
@@ -338,25 +339,30 @@ class _Patch(Stepwise):
                     self._reboot(host, self.progress.boot_id)
                 self._wait_for_patch(host)
                 self.master.need_rest([host])
-        report = self._status()
-        if report["leftovers"]:
-            self._wait_for_move()
-        if _is_changing(report):
-            report = polling.until(
-                self._status, self.timeouts["online"], 1, is_reached=lambda it: not _is_changing(it)
-            ).seen
+        report = self._wait_until_unchanging()
         self.progress.boot_id = None
         return report
 
-    def _wait_for_move(self) -> None:
-        """Its job goes on without the master, for minutes, and has its own time limits."""
+    def _wait_until_unchanging(self) -> Report:
+        """A move's job goes on without the master, for minutes, and has its own time limits."""
+        change = polling.Streak()
 
-        def is_moving() -> bool:
-            jobs = self.master.ask(self.hosts, "saltutil.is_running", "cmha_move.move")
-            return any(isinstance(each, list) and each for each in jobs.values())
+        def is_stuck(report: Report) -> bool:
+            is_at_work = "moving" in report and not report["silent"]
+            return change.has_lasted(not is_at_work, self.timeouts["online"])
 
-        with self.told.checking("wait for the move that the last run began"):
-            polling.until(lambda: not is_moving(), math.inf, _POLL_SECONDS)
+        def describe(report: Report) -> str:
+            return "a move is under way" if "moving" in report else "a host joins or leaves"
+
+        with self.told.checking("wait for what the last run began"):
+            return polling.until(
+                self._status,
+                math.inf,
+                1,
+                is_reached=lambda report: "moving" not in report and not _is_changing(report),
+                find_obstacle=is_stuck,
+                describe=describe,
+            ).seen
 
     def _survey(self, hosts: list[str]) -> None:
         sls = self.options.state
@@ -711,7 +717,7 @@ class _Patch(Stepwise):
 
 
 def _is_changing(report: Report) -> bool:
-    return bool(report["leftovers"] or {"pending", "shutting down"} & {*report["nodes"].values()})
+    return bool({"pending", "shutting down"} & {*report["nodes"].values()})
 
 
 def _without(reasons: dict[str, str], names: Container[str]) -> dict[str, str]:

@@ -30,6 +30,7 @@ _DONE = {
     Kind.JOIN: "{node} rejoined its cluster",
     Kind.MANAGE: "ended the maintenance mode that an orchestration had left on",
     Kind.CLEANUP: "cleaned up the failures on {node}",
+    Kind.CLEAR: "cleared {points}, a constraint that an interrupted move had left behind",
     Kind.MOVE: "moved {resource} from {peer} to {node}",
     Kind.RESTART: "restarted {resource} on {node}",
     Kind.WAIT: "waited for {resource} to start",

@@ -141,6 +141,10 @@ def _clean_up(action: Recovering, step: Step) -> Taken:
     return [step]
 
 
+def _clear(action: Recovering, step: Step) -> Taken:
+    return [step] if action.clear_own_move(action.report) else []
+
+
 def _move(action: Recovering, step: Step) -> Taken:
     before, node, origin = action.seen, step.node, action.peer_of(step.node)
     report = action.health()
@@ -208,6 +212,7 @@ _TAKERS: dict[Kind, Callable[[Recovering, Step], Taken]] = {
     Kind.JOIN: _join,
     Kind.MANAGE: _end_maintenance,
     Kind.CLEANUP: _clean_up,
+    Kind.CLEAR: _clear,
     Kind.MOVE: _move,
     Kind.RESTART: _restart,
 }

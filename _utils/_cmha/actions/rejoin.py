@@ -111,6 +111,8 @@ class Rejoin(Pair):
             else:
                 if left:
                     self.joining.clear(name, peer, left, done["done"])
+                else:
+                    self.clear_own_move_and_tell(report, done["done"])
                 done["done"] += [moves] if moves else []
                 self._take_in(report, host, out, done["done"])
         except HostError as error:

@@ -148,6 +148,8 @@ class Resume(PlannedWork):
         if not (self.with_site and (is_starting or "service-in-transition" in codes)):
             if self.with_site and report["health"] == "bad":  # as after a resume that has failed
                 self.more["is_bad"] = True
+            if self.steps:
+                return "the pair isn't paused" if self.confirm else None
             return "nothing to do: the pair isn't paused"
         # as after a resume that was interrupted; the next pair needs this one
         with self.watching(report) as proven:

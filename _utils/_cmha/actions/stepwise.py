@@ -8,6 +8,7 @@ from typing import Any
 
 from _cmha.actions import proof
 from _cmha.actions.pair import Pair
+from _cmha.checks import move_constraints
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_mon
 from _cmha.util.findings import ERROR, Finding
@@ -42,7 +43,8 @@ class Stepwise(Pair):
         """``work`` gets how the pair is, and returns what to do next."""
         try:
             then = (
-                work(self.health()) or "nothing was touched; to take these steps, add confirm=True"
+                work(self.without_own_constraint(self.health(), self.health))
+                or "nothing was touched; to take these steps, add confirm=True"
             )
         except HostError as error:
             return self.with_warnings({"steps": self.steps, "next": None, **error.to_report()})
@@ -55,6 +57,27 @@ class Stepwise(Pair):
             with self.step(line.partition(": ")[0], hosts):
                 step()
         self.steps.append(line)
+
+    def note_done(self, line: str, _past: str) -> None:
+        """Of a step that has had no line in the progress. ``_past`` is its past tense."""
+        self.steps.append(line)
+
+    def without_own_constraint(self, report: Report, look: Callable[[], Report]) -> Report:
+        """The first step, after a move of cmha's that was cut short. Returns how the pair is then."""
+        own = move_constraints.find_own(report)
+        if not own:
+            return report
+        what = f"{own['id']}, a constraint that an interrupted move left behind"
+        if self.confirm:
+            if self.clear_own_move(report):
+                self.note_done(f"clear {what}", f"cleared {what}")
+            return look()
+        self.steps.append(f"clear {what}")
+        return {
+            **report,
+            "leftovers": [each for each in report["leftovers"] if each != own],
+            "findings": [each for each in report["findings"] if each.subject != own["id"]],
+        }
 
     def members(self, report: Report) -> list[str]:
         """The hosts that answer, and are in their cluster."""

@@ -18,6 +18,7 @@ BY_STEP = {
     Kind.JOIN: _OUT,
     Kind.MANAGE: _MAINTENANCE,
     Kind.CLEANUP: frozenset(("resource-failed", "service-blocked")),
+    Kind.CLEAR: frozenset(),  # only that of its constraint
     # Not service-frozen: its own advice wakes the process at once, and a stop may wait for minutes
     Kind.MOVE: frozenset(("service-not-answering",)),
     Kind.RESTART: frozenset(("service-not-answering",)),

@@ -64,6 +64,7 @@ class Kind(Enum):
     JOIN = auto()
     MANAGE = auto()
     CLEANUP = auto()
+    CLEAR = auto()  # the constraint that a move of cmha's has left
     MOVE = auto()
     RESTART = auto()
     WAIT = auto()
@@ -71,7 +72,7 @@ class Kind(Enum):
 
 
 class Step(NamedTuple):
-    """``resources``: those whose failures a cleanup is for, or the points to mount."""
+    """``resources``: those whose failures a cleanup is for, the points to mount, or the constraint."""
 
     kind: Kind
     node: str
@@ -820,7 +821,15 @@ def _complete(pair: Situation, state: State, to_service: Decision) -> Decision:
         for each in waiting
     )
     steps = settled.steps + _join(each for each in joining if each not in waiting) + _cures(pair)
-    return Decision(steps, settled.notes + notes, settled.needs_off)
+    return Decision(_clear(pair) + steps, settled.notes + notes, settled.needs_off)
+
+
+def _clear(pair: Situation) -> tuple[Step, ...]:
+    """It keeps self-healing from moving the service, and draws the service to a host that returns."""
+    if not pair.own_constraint:
+        return ()
+    line = f"clear {pair.own_constraint}, a constraint that an interrupted move left behind"
+    return tuple(Step(Kind.CLEAR, it.name, line, (pair.own_constraint,)) for it in pair.members[:1])
 
 
 def _settle_unclean_standby(pair: Situation) -> Decision:

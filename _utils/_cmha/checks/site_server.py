@@ -84,7 +84,7 @@ def _stays_stopped(pair: Pair, report: Report, codes: set[str]) -> bool:
     if is_left_alone:
         return True
     if service["nodes"]:
-        is_moving = bool(report["leftovers"]) or "service-in-transition" in codes
+        is_moving = report["leftovers"] or report.get("moving") or "service-in-transition" in codes
         is_gone = bool(codes & {"service-dead", "service-stopped-by-hand", "database-owned"})
         return is_gone and not is_moving
     # Pacemaker's scheduler says why it starts the server nowhere

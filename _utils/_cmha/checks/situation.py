@@ -9,6 +9,7 @@ from typing import Any
 from _cmha.checks import (
     database_version,
     gate,
+    move_constraints,
     roles,
     service_state,
     standby,
@@ -223,6 +224,7 @@ class Situation:
     lacks_quorum: bool = False
     has_hanging_daemon: bool = False
     are_versions_apart: bool = False
+    own_constraint: str | None = None  # the id of the one that a move of cmha's has left
 
     @property
     def members(self) -> list[Node]:
@@ -252,7 +254,7 @@ class Situation:
 
 def read(site: str, pair: Outline, report: Report, known: Known) -> Situation:
     first, second = pair["nodes"]
-    findings = report["findings"]
+    findings, own = report["findings"], move_constraints.find_own(report)
     return Situation(
         site=site,
         pair=pair["pair"],
@@ -270,6 +272,7 @@ def read(site: str, pair: Outline, report: Report, known: Known) -> Situation:
         lacks_quorum=report["quorum"] is False,
         has_hanging_daemon=bool(report["hangs"]),
         are_versions_apart=bool(feature_sets.apart(report["pacemaker"])),
+        own_constraint=own["id"] if own else None,
     )
 
 

@@ -17,6 +17,7 @@ import re
 from _cmha.cib import declaration as cib_declared
 from _cmha.cib import export as cib_export
 from _cmha.cib import id_refs as cib_shared
+from _cmha.cib import own_move
 from _cmha.cib import references as cib_references
 from _cmha.cib import roles as cib_roles
 from _cmha.cib.document import Document
@@ -236,7 +237,7 @@ def agent(xml, name):
 def move_constraints(xml):
     """
     The constraints that moves and bans of resources have left behind, and that still hold: a list of mappings
-    with ``id``, ``resource`` and ``node``.
+    with ``id``, ``resource`` and ``node``. One of cmha's also has ``is_own``.
 
     xml
         Text of a CIB.
@@ -244,6 +245,7 @@ def move_constraints(xml):
     document = Document(xml)
     return [
         {"id": each.get("id"), "resource": each.get("rsc"), "node": _node_of(each)}
+        | ({"is_own": True} if own_move.is_own(each) else {})
         for each in document.section("constraints").findall("rsc_location")
         if each.get("id", "").startswith(ADMINISTRATORS_OWN) and not _is_over(each)
     ]

@@ -445,7 +445,14 @@ class ApiAnswer(TypedDict):
     may_pass: Lately[bool]  # to ask again may end the fault
 
 
-Leftover = TypedDict("Leftover", {"id": str, "resource": Optional[str], "node": Optional[str]})
+class Leftover(TypedDict):
+    id: str
+    resource: Optional[str]
+    node: Optional[str]
+    is_own: Lately[bool]  # a move of cmha's has made it
+    is_in_use: Lately[bool]  # the job of that move is at work on this host
+
+
 Maintenance = TypedDict("Maintenance", {"on": bool, "ours": bool})
 BlindSpot = TypedDict("BlindSpot", {"agent": str, "misses": str})
 Roles = TypedDict("Roles", {"running": list[str], "last_seen": dict[str, Time], "time": Time})

@@ -271,11 +271,12 @@ def _forecast(pair, host):
     return SimpleNamespace(takes_over=None if why else peer.name, why=why, findings=findings)
 
 
-def _leftovers(pair):
+def _leftovers(pair, host):
     if not pair.moves_to:
         return []
     name = f"cli-prefer-{pair.resource}"
-    return [{"id": name, "resource": pair.resource, "node": pair.moves_to.name}]
+    own = {"is_own": True, "is_in_use": pair.mover == (host.name, host.boots)}
+    return [{"id": name, "resource": pair.resource, "node": pair.moves_to.name, **own}]
 
 
 def _of_cluster(pair, host):
@@ -288,7 +289,7 @@ def _of_cluster(pair, host):
         "pause": pause_mark.decode(host.mark or "by=alice")
         if host.maintenance == "pause"
         else None,
-        "leftovers": _leftovers(pair),
+        "leftovers": _leftovers(pair, host),
         "unable": [fault] if fault else [],
         "self_heal": None if Flaw.NO_HEALER in host.flaws else {"runs": True, "line": None},
         "unfenced": _ask_devices(pair, pair.peer(host))

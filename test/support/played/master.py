@@ -383,7 +383,7 @@ class _Jobs:
         self.site.tick()
         return {"seconds": 5.0, "said": f"{self.host.name} was able to reboot node {node}"}
 
-    def crm_resource_clear(self, _resource, node=None):
+    def crm_resource_clear(self, _resource, node=None, **_):
         self._need_cluster()
         if self.pair.moves_to and node in (None, self.pair.moves_to.name):
             self.pair.moves_to = None
@@ -481,7 +481,7 @@ class _Jobs:
 
     def _move_to(self, host):
         """If this host dies meanwhile, the constraint stays behind."""
-        self.pair.moves_to = host
+        self.pair.moves_to, self.pair.mover = host, (self.host.name, self._boot)
         self.crm_resource_wait(STARTED_SECONDS)
-        self.pair.moves_to = None
+        self.pair.moves_to = self.pair.mover = None
         return self.pair.where is host

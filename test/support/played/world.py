@@ -199,6 +199,7 @@ class Pair:
         self.database, self.stopped_roles = VERSION, frozenset()
         self.operation = None  # its name, and when it ends
         self.moves_to = self.stopped_on = self.recovers_on = None
+        self.mover = None  # the host and the boot in which a move's job is at work
         self.failures, self.unclean, self.fencings = {}, set(), []
         self.actor, self.events = "Pacemaker", []
         self.database_host, self.is_being_restored, self.starts = DATABASE_HOST, False, []

@@ -216,17 +216,17 @@ def test_a_crash_loop_that_a_patch_brings_fails_the_patch(patch, pair, monkeypat
     assert patch().codes == ["crash-loop"]
 
 
-def test_a_continued_patch_waits_for_a_move_of_minutes(patch, pair, opts):
+def test_a_continued_patch_waits_for_a_move_of_minutes(patch, pair, opts, clock):
     patch_runs.save(patch_runs.path_of(opts, "east", "cms"), patch_runs.Run(saved=1))
-    pair.leftovers, looks = [LEFTOVER], itertools.count()
+    pair.leftovers = [{**LEFTOVER, "is_own": True, "is_in_use": True}]
 
-    def jobs(host, function):
-        if next(looks) > 200:
+    def health(host, known):
+        if clock.monotonic() > 100:
             pair.leftovers = []
-        return [{"fun": function}] if pair.leftovers else []
+        return pair.health(host, known)
 
-    pair.answers["saltutil.is_running"] = jobs
-    assert patch().error is None
+    pair.answers["cmha_host.health"] = health
+    assert (patch().did, clock.monotonic() > 100) == (ALL, True)
 
 
 def test_a_host_without_updates_is_left_alone_unless_a_reboot_is_due(patch, hosts):
@@ -442,13 +442,6 @@ def test_after_ctrl_c_at_any_job_the_same_command_continues(patch, pair, hosts, 
         assert [(first.did + second.did).count(each) for each in ("patch", "move-to")] == [2, 2]
         assert ([host.boots for host in hosts.values()], pair.running) == ([1, 1], {"h1", "h2"})
     assert (last > 40, first.did) == (True, f"{ALL}, move-to h1")
-
-
-def test_a_move_that_is_still_under_way_is_waited_for(patch, pair, opts):
-    patch_runs.save(patch_runs.path_of(opts, "east", "cms"), patch_runs.Run(saved=1))
-    moving = pair.health("h1", {key: PAIR[key] for key in ("resource", "service", "port")})
-    at_first(pair, "cmha_host.health", *[{**moving, "leftovers": [LEFTOVER]}, ...] * 3)
-    assert patch().did == ALL
 
 
 def test_status_knows_of_the_patch_until_it_fails(patch, pair, opts):

@@ -9,6 +9,7 @@ from salt.exceptions import CommandExecutionError
 from _cmha.host.actions import cmha_move
 from _cmha.host.cloudera import cmha_roles
 from _cmha.host.pacemaker import crm, crm_resource
+from _cmha.host.system import move_lock
 
 DIED = {"resource": "cm", "task": "monitor", "node": "b", "rc": 7, "reason": "not running"}
 GAVE_WAY = {**DIED, "task": "start", "rc": 1, "reason": "it died twice"}
@@ -17,7 +18,7 @@ KINDS = {"roles": {"roles": ["HOSTMONITOR"]}, "page": {"port": 7180}}
 
 
 @pytest.fixture
-def cluster(clock, monkeypatch):
+def cluster(clock, monkeypatch, tmp_path):
     """``phases``: each is when it ends, where the service is, and any failures. It works on b from
     ``works_from`` on. ``noted`` has the reasons that b keeps of a failed start."""
     played = SimpleNamespace(phases=[], works_from=FOR_EVER, noted=[], leaves_at=FOR_EVER)
@@ -50,6 +51,7 @@ def cluster(clock, monkeypatch):
             "run",
             lambda *_, **__: {"retcode": 0, "stdout": "", "stderr": ""},
         ),
+        (move_lock, "_PATH", tmp_path / "lock"),
         (crm, "status", status),
         (crm, "running", is_running),
         (crm, "installed", lambda: True),
@@ -107,6 +109,14 @@ def test_a_target_is_not_blamed_when_it_leaves_its_cluster(move, cluster, clock)
     with pytest.raises(CommandExecutionError, match="no cluster runs here"):
         move()
     assert (clock.monotonic() < 25, cluster.noted) == (True, [])
+
+
+def test_a_host_knows_whether_a_move_is_at_work_there(move, monkeypatch):
+    seen = [move_lock.is_held()]
+    monkeypatch.setattr(crm_resource, "begin_move", lambda *_: seen.append(move_lock.is_held()))
+    with pytest.raises(CommandExecutionError):
+        move((FOR_EVER, "a"))
+    assert [*seen, move_lock.is_held()] == [False, True, False]
 
 
 def test_a_restart_in_place_does_not_end_a_move(move, cluster):

@@ -36,7 +36,8 @@ def move(crm_resource, clock, monkeypatch):
         monkeypatch.setattr(
             crm_resource, "crm", SimpleNamespace(status=status, started=started, **checks)
         )
-        monkeypatch.setattr(crm_resource, "_crm_resource", lambda *_: None)
+        for name in ("begin_move", "clear"):
+            monkeypatch.setattr(crm_resource, name, lambda *_: None)
         return crm_resource.move("cm", "cms2", watch=watch)
 
     return run

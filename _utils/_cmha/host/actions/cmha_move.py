@@ -11,6 +11,7 @@ from _cmha.host.cloudera import cmha_failed_start, cmha_page, cmha_roles, scm_ac
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_resource
 from _cmha.host.pacemaker.crm_resource import MoveFailed, StartFailed
+from _cmha.host.system import move_lock
 from _cmha.pacemaker import crm_mon
 from _cmha.util import polling
 
@@ -54,7 +55,8 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
             late.append(error if isinstance(error, MoveFailed) else StartFailed(str(error)))
 
     try:
-        started = crm_resource.move(resource, node, timeout, watch=watch, until=answered)
+        with move_lock.held():
+            started = crm_resource.move(resource, node, timeout, watch=watch, until=answered)
         if late:
             raise late[0]
         if client.is_missing:  # where it was there already

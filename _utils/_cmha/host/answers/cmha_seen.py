@@ -22,7 +22,7 @@ from _cmha.host.configuration import formula_map
 from _cmha.host.corosync import cmha_corosync
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm
-from _cmha.host.system import cmha_daemons, uptime
+from _cmha.host.system import cmha_daemons, move_lock, uptime
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import findings
 from _cmha.util import versions as version_order
@@ -62,7 +62,11 @@ def cluster():
         )
         for name in replaced
     ]
+    # asked before and after the CIB is read, since a move may begin or end in between
+    was_moving = move_lock.is_held()
     seen = _of_cluster(hangs)
+    is_moving = was_moving or move_lock.is_held()
+    constraints = cib_configuration.move_constraints(seen["cib"]) if seen["cib"] else []
     waits = bool(hangs or recovers)
     recovers += [] if waits else _given_up()
     return {
@@ -71,7 +75,9 @@ def cluster():
         "findings": host_findings.to_json(hangs + recovers),
         "waits": waits,
         **seen,
-        "leftovers": cib_configuration.move_constraints(seen["cib"]) if seen["cib"] else [],
+        "leftovers": [
+            {**each, "is_in_use": is_moving} if each.get("is_own") else each for each in constraints
+        ],
         "maintenance": cib_configuration.maintenance(seen["cib"]) if seen["cib"] else None,
         "pause": pause_mark.read(seen["cib"]) if seen["cib"] else None,
         "pacemaker": _pacemaker(),

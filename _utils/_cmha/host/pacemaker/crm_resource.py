@@ -13,6 +13,7 @@ import time
 from salt.exceptions import CommandExecutionError
 
 from _cmha.checks import status_fencing
+from _cmha.cib import own_move
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm, crm_scheduler
 from _cmha.host.system import cmha_bounded
@@ -73,24 +74,26 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
 
 
 def begin_move(resource, node):
-    """Let a move begin, and wait for nothing.
+    """Let a move begin, and wait for nothing. Its constraint takes the place of an earlier move's.
 
-    Source: ``crm_resource(8)``.
+    Source: ``cibadmin(8)``.
     """
-    # the constraint takes the place of one that an earlier call has made
-    _crm_resource(f"moving {resource} to {node}", "--move", "--resource", resource, "--node", node)
+    doing = f"moving {resource} to {node}"
+    _cibadmin(doing, "--delete", own_move.to_pattern(resource, only_own=False))
+    _cibadmin(doing, "--create", own_move.to_xml(resource, node))
     return True
 
 
-def clear(resource, node=None):
-    """Remove the location constraints that moves of a resource have left behind.
+def clear(resource, node=None, only_own=False):
+    """Remove the location constraints that moves of a resource have left behind, or only cmha's.
 
     Source: ``crm_resource(8)``.
     """
-    only = ["--node", node] if node else []
-    _crm_resource(
-        f"clearing the constraints of {resource}", "--clear", "--resource", resource, *only
-    )
+    doing = f"clearing the constraints of {resource}"
+    if only_own:
+        _cibadmin(doing, "--delete", own_move.to_pattern(resource, only_own=True))
+    else:
+        _crm_resource(doing, "--clear", "--resource", resource, *(["--node", node] if node else []))
     return True
 
 
@@ -220,6 +223,14 @@ def _checked_otherwise(resource, code, said):
 def _crm_resource(doing, *options):
     crm.without_pacemaker()
     answer = cmha_bounded.run(["crm_resource", *options])
+    if answer["retcode"] != 0:
+        _raise_failed(doing, answer)
+
+
+def _cibadmin(doing, verb, xml):
+    """Changes the constraints."""
+    crm.without_pacemaker()
+    answer = cmha_bounded.run(["cibadmin", verb, "--scope", "constraints", "--xml-text", xml])
     if answer["retcode"] != 0:
         _raise_failed(doing, answer)
 
@@ -446,12 +457,11 @@ def _taken_back(resource, before, timeout, watch, brought):
     refused, held = "", []
     try:
         with _cleared_afterwards(resource, held):
-            # Pacemaker refuses to move it to where it is, or is about to be
             if len(before) == 1 and crm.status()["resources"][resource]["nodes"] != before:
                 try:
                     begin_move(resource, before[0])
                     held.append(before[0])
-                except CommandExecutionError as error:  # it may be on its way since
+                except CommandExecutionError as error:  # it may come back by itself
                     refused = f" ({error})"
             came = _is_back(resource, before, timeout, watch, brought)
     except CommandExecutionError as error:
