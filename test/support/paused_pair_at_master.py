@@ -13,6 +13,7 @@ from _cmha.actions import pause as pauses
 from _cmha.checks import host_state
 from _cmha.cib import holder, pause_mark
 from _cmha.master.client import HostError
+from _cmha.util import polling
 
 OLD, NEW = "7.4.4", "7.13.1"
 NAMES = {"h1": "cms1", "h2": "cms2"}
@@ -87,9 +88,10 @@ def pair(pair, monkeypatch):
     def sleep(seconds):
         pair.now += seconds
 
-    monkeypatch.setattr(
-        first_start, "time", SimpleNamespace(monotonic=lambda: pair.now, sleep=sleep)
-    )
+    for module in (first_start, polling):
+        monkeypatch.setattr(
+            module, "time", SimpleNamespace(monotonic=lambda: pair.now, sleep=sleep)
+        )
     pair.answers.update(
         {
             "cmha_host.health": health,

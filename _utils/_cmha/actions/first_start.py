@@ -16,6 +16,7 @@ from _cmha.checks.service_state_rules import MOST_ENDS
 from _cmha.master import progress
 from _cmha.master.client import HostError, Interrupted, is_silent
 from _cmha.pacemaker import crm_mon
+from _cmha.util import polling
 from _cmha.util.findings import ERROR, Finding
 
 # A caller without Ctrl-C would otherwise keep the site's lock for ever, and with it the way back
@@ -63,6 +64,8 @@ class FirstStart:
         except Interrupted:
             raise self._interrupted() from None
         except HostError as error:
+            if is_silent(error):  # the start may be going well
+                raise
             raise self._failure(str(error)) from None
 
     def wait(self) -> None:
@@ -76,48 +79,54 @@ class FirstStart:
 
     def _watch(self, pressed: threading.Event) -> None:
         self.has_run = True
-        began = last_running = time.monotonic()
+        action, began = self._action, time.monotonic()
         pids: set[int] = set()
-        while not (seen := self._look())["answers"]:
+        absence = polling.Streak()
+
+        def find_failure(seen: dict[str, Any]) -> str | None:
             if pressed.is_set():
                 raise KeyboardInterrupt
-            now = time.monotonic()
-            pids |= {seen["pid"]} if seen["pid"] else set()
-            if seen["is_running"]:
-                last_running = now
-            elif seen["owner"] and now < began + self._action.pair["timeouts"]["started"]:
+            pids.update([seen["pid"]] if seen["pid"] else [])
+            is_absent = not seen["is_running"]
+            is_early = time.monotonic() < began + action.pair["timeouts"]["started"]
+            if is_absent and seen["owner"] and is_early:
                 # the claim of the server that ran before expires by itself
-                last_running, pids = now, set()
+                is_absent = False
+                pids.clear()
                 self.start()
             if len(pids) > MOST_ENDS:
                 self.is_retried = True
-                raise self._failure(f"the server process exited {len(pids) - 1} times")
-            if now > last_running + _RESTART_SECONDS:
+                return f"the server process exited {len(pids) - 1} times"
+            if absence.has_lasted(is_absent, _RESTART_SECONDS):
                 owned = f", since the database is owned by {seen['owner']}" if seen["owner"] else ""
-                raise self._failure(f"the server process exited{owned}")
-            if now > began + WAIT_HOURS * 3600:
-                text = (
-                    f"{self._action.resource} on {self._node} is still starting after {WAIT_HOURS} hours, "
-                    "and keeps running"
-                )
-                advice = f"see {self._logs}"
-                raise HostError.of(
-                    Finding("first-start-unfinished", ERROR, text, advice, self._host)
-                )
-            time.sleep(_LOOK_SECONDS)
+                return f"the server process exited{owned}"
+            return None
+
+        waited = polling.until(
+            self._look,
+            WAIT_HOURS * 3600,
+            _LOOK_SECONDS,
+            is_reached=lambda seen: seen["answers"],
+            find_obstacle=find_failure,
+        )
+        if waited.obstacle:
+            raise self._failure(waited.obstacle)
+        if not waited:
+            text = (
+                f"{action.resource} on {self._node} is still starting after {WAIT_HOURS} hours, "
+                "and keeps running"
+            )
+            advice = f"see {self._logs}"
+            raise HostError.of(Finding("first-start-unfinished", ERROR, text, advice, self._host))
 
     def _look(self) -> dict[str, Any]:
-        """A minion that restarts is waited for."""
+        """A minion that restarts is waited for, but no host that its peer sees down."""
         action, host = self._action, self._host
         question = ("cmha_pause.look_at_server", action.resource, action.pair["service"])
-        end = time.monotonic() + action.pair["timeouts"]["online"]
-        while True:
-            try:
-                return dict(action.master.need([host], *question, action.pair["port"])[host])
-            except HostError as error:
-                if not is_silent(error) or time.monotonic() > end:
-                    raise
-            time.sleep(_LOOK_SECONDS)
+        answers = action.lookout.outlast(
+            lambda: action.master.need([host], *question, action.pair["port"])
+        )
+        return dict(answers[host])
 
     def _failure(self, why: str) -> HostError:
         self.has_failed = True

@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 from _cmha.actions import clients, recording
+from _cmha.actions.lost_job import Lookout
 from _cmha.actions.pair import Pair
 from _cmha.checks import outlook
 from _cmha.checks.clients import find_refused
@@ -92,15 +93,22 @@ class Proof:
 
     def move(self, target: str) -> None:
         """A move that its target doesn't serve, or serves worse, goes back."""
+        action, origin = self._action, str(self._origin)
+        lookout = Lookout(action, self.report)
         self.clients.note_how_agents_fare()
+        has_moved = False
         try:
-            self._move(str(self._origin), target)
-        except Interrupted:
-            raise
+            self._move(origin, target)
+            has_moved = True
+            self._go_back_if_refused(target)
+            self.demand(target, way_back=self.move_back if self.clients.were_served else None)
         except HostError as error:
+            if loss := lookout.find_loss(error):
+                move = f"the move of {action.resource} from {origin} to {target}"
+                raise loss.to_error(f"cmha began {move}, but couldn't see it through") from None
+            if has_moved or isinstance(error, Interrupted):
+                raise
             raise error.retold(f"{error}{self._after_a_failed_move()}") from None
-        self._go_back_if_refused(target)
-        self.demand(target, way_back=self.move_back if self.clients.were_served else None)
 
     def move_back(self, node: str) -> None:
         self._move(node, str(self._origin))

@@ -109,10 +109,7 @@ class Rejoin(Pair):
                 done["next"] = self._what_it_does(host, peer, out, left, moves)
                 done["next"] = ". ".join([done["next"], *self._why_unfit(report, name)])
             else:
-                if left:
-                    self.joining.clear(name, peer, left, done["done"])
-                else:
-                    self.clear_own_move_and_tell(report, done["done"])
+                self._clear_constraints(report, name, left, done["done"])
                 done["done"] += [moves] if moves else []
                 self._take_in(report, host, out, done["done"])
         except HostError as error:
@@ -120,6 +117,12 @@ class Rejoin(Pair):
             if self.joining.has_tried_start:  # the error has the newer log lines
                 done["causes"] = {**done["causes"], "logs": {}}
         return self.with_warnings({**done, **self.managed.summary()})
+
+    def _clear_constraints(self, report, name, left, done):
+        if left:
+            self.joining.clear(name, self.peer_of(name), left, done)
+        else:
+            self.clear_own_move_and_tell(report, done)
 
     def _check_move(self, report, name, peer, done):
         lead = f"refused, Pacemaker would move {self.resource} away from {peer}, and "

@@ -45,8 +45,8 @@ class Resume(PlannedWork):
         self.more: Outcome = {}
         # In a dry run, the nodes that would have rejoined by now
         self._rejoining: list[str] = []
-        # The step that ends the pause
-        self._ending = ""
+        # The step that ends the pause, and its past tense
+        self._ending = self._ended = ""
         # What the mark of the pause says, where it is a person's
         self._change: package_change.Change | None = None
         self._has_started = False
@@ -86,6 +86,24 @@ class Resume(PlannedWork):
             self.more.update(needs_off=silent, next=advise_on_dead_hosts(self.site, silent))
         return super().member(report)
 
+    def tell_how_far(self, report: Report) -> str:
+        is_seen = bool(self.members(report))
+        if (
+            self._ending
+            and self._ending not in self.steps
+            and is_seen
+            and report["maintenance"] == "off"
+        ):
+            self.note_done(self._ending, self._ended)  # only the answer was lost
+            known_pause.forget(*self.memory)
+        if self._ending in self.steps:
+            return "the pause has ended, but cmha couldn't verify the service"
+        if "next_steps" not in self.more:  # the way back of an upgrade stays
+            self.more["next"] = f"To continue: {self._name_command()}"
+        if report["maintenance"] != "off":
+            return "the pair stays paused"
+        return super().tell_how_far(report)
+
     def _is_cluster_stopped(self, report: Report) -> bool:
         """A resume of the site is refused then."""
         # the cluster of a silent host may run, and be paused
@@ -115,6 +133,7 @@ class Resume(PlannedWork):
                 self.steps += [f"end {_name_mode(report)}: {then}", proof.describe(self, report)]
                 return None
             report = self.health()
+            host = host if host in self.members(report) else self.member(report)
         return self._end_pause(report, host, is_upgraded, choice)
 
     def _choose_first_start(
@@ -463,7 +482,8 @@ class Resume(PlannedWork):
             self._ending = line = (
                 f"end {mode}: {self._what_follows(service['seen'], effects, obstacles)}"
             )
-            self.do(line, f"ended {mode}", [host], partial(self._end, host))
+            self._ended = f"ended {mode}"
+            self.do(line, self._ended, [host], partial(self._end, host))
             # it may wait for a person who says that the host is off, and who needs the site's lock
             if self._may_wait_for_fencing(report):
                 self.state = None
@@ -495,7 +515,8 @@ class Resume(PlannedWork):
         )
 
     def _end(self, host: str) -> None:
-        self.master.need([host], "cmha_pause.end", self._change.stop if self._change else None)
+        stop = self._change.stop if self._change else None
+        self.lookout.outlast(partial(self.master.need, [host], "cmha_pause.end", stop))
         known_pause.forget(*self.memory)
 
     def _tell_where(self, report: Report, choice: Choice | None) -> None:

@@ -7,9 +7,10 @@ from collections.abc import Callable
 from typing import Any
 
 from _cmha.actions import proof
+from _cmha.actions.lost_job import Lookout
 from _cmha.actions.pair import Pair
 from _cmha.checks import move_constraints
-from _cmha.master.client import HostError
+from _cmha.master.client import HostError, is_silent
 from _cmha.pacemaker import crm_mon
 from _cmha.util.findings import ERROR, Finding
 
@@ -20,10 +21,13 @@ Outcome = dict[str, Any]
 
 # A stop, a start that fails, and a start on the other host
 _MOST_OPERATIONS = 3
+_UNTOUCHED = "nothing was touched; to take these steps, add confirm=True"
 
 
 class Stepwise(Pair):
     action: Any
+    lookout: Lookout  # within ``run``
+    _has_begun = False
 
     def __init__(
         self,
@@ -42,18 +46,31 @@ class Stepwise(Pair):
     def run(self, work: Callable[[Report], str | None]) -> Outcome:
         """``work`` gets how the pair is, and returns what to do next."""
         try:
-            then = (
-                work(self.without_own_constraint(self.health(), self.health))
-                or "nothing was touched; to take these steps, add confirm=True"
-            )
+            report = self.without_own_constraint(self.health(), self.health)
+            then = self._work(work, report) or _UNTOUCHED
         except HostError as error:
             return self.with_warnings({"steps": self.steps, "next": None, **error.to_report()})
         return self.with_warnings(
             {"steps": self.steps, "next": then, "error": None, **self.managed.summary()}
         )
 
+    def _work(self, work: Callable[[Report], str | None], report: Report) -> str | None:
+        self.lookout = Lookout(self, report)
+        try:
+            return work(report)
+        except HostError as error:
+            may_be_lost = self._has_begun or (self.confirm and is_silent(error))
+            if may_be_lost and (loss := self.lookout.find_loss(error)):
+                raise loss.to_error(self.tell_how_far(loss.report)) from None
+            raise
+
+    def tell_how_far(self, _report: Report) -> str:
+        """After a job was lost, by how the pair is now."""
+        return f"cmha began the {self.action}, but couldn't see it through"
+
     def take(self, line: str, hosts: list[str], step: Callable[[], object]) -> None:
         if self.confirm:
+            self._has_begun = True
             with self.step(line.partition(": ")[0], hosts):
                 step()
         self.steps.append(line)
@@ -100,9 +117,13 @@ class Stepwise(Pair):
     def wait_for_service(self, proven: proof.Proof, host: str, leaving: str | None = None) -> str:
         """Waits until Pacemaker has done what it was told, and the service answers. Returns its node."""
         seconds = _MOST_OPERATIONS * self.pair["timeouts"]["started"]
-        with self.showing_what_is_awaited(host, leaving):
-            self.master.need([host], "crm_resource.wait", seconds, with_devices=False)
-        return proven.wait(self.members(proven.report))
+
+        def wait() -> str:
+            with self.showing_what_is_awaited(host, leaving):
+                self.master.need([host], "crm_resource.wait", seconds, with_devices=False)
+            return proven.wait(self.members(proven.report))
+
+        return self.lookout.outlast(wait)
 
     def outlook(self, proven: proof.Proof | None) -> str | None:
         """What happens when the active node dies now."""
