@@ -2,8 +2,6 @@
 End the maintenance mode that cmha turned on, once that is safe.
 """
 
-import time
-
 from salt.exceptions import CommandExecutionError
 
 import _cmha
@@ -15,6 +13,7 @@ from _cmha.host.fencing import cmha_fencing
 from _cmha.host.pacemaker import crm
 from _cmha.host.sbd import sbd_devices
 from _cmha.pacemaker import cli as crm_commands
+from _cmha.util import polling
 
 _PAUSE = 1
 # Looks in a row by which a cluster that rests has found out where the resource runs
@@ -150,13 +149,15 @@ def _left(name, why_not, with_sbd):
 
 
 def _wait_until_well(resource, nodes, timeout):
-    end, looks = time.monotonic() + timeout, 0
-    while (fault := _fault(resource, nodes)) and time.monotonic() < end:
-        looks = looks + 1 if fault == _NOWHERE.format(resource) else 0
-        if looks > _SURE:
-            return None
-        time.sleep(_PAUSE)
-    return fault
+    nowhere = polling.Streak()
+    waited = polling.until(
+        lambda: _fault(resource, nodes),
+        timeout,
+        _PAUSE,
+        is_reached=lambda fault: not fault,
+        find_obstacle=lambda fault: nowhere.count_looks(fault == _NOWHERE.format(resource)) > _SURE,
+    )
+    return None if waited.obstacle else waited.seen
 
 
 def _fault(resource, nodes):

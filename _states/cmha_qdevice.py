@@ -2,13 +2,12 @@
 The quorum device of this node's cluster: check its certificate, its connection and its vote.
 """
 
-import time
-
 import _cmha
 
 _cmha.refresh()
 
 from _cmha.host.corosync import cmha_qdevice
+from _cmha.util import polling
 
 
 def __virtual__():
@@ -146,7 +145,4 @@ def votes(name, port=None, timeout=120):
 
 def _asked_until(is_good, timeout, function, *arguments):
     """What a function answers last: something good, or what it says when the time is over."""
-    end = time.monotonic() + timeout
-    while not is_good(answer := function(*arguments)) and time.monotonic() < end:
-        time.sleep(1)
-    return answer
+    return polling.until(lambda: function(*arguments), timeout, 1, is_reached=is_good).seen

@@ -6,7 +6,7 @@ exactly what would change; on a host where no cluster runs it compares with the 
 disk. No state starts a cluster: after a crash, an administrator should check the host first.
 """
 
-import time
+import itertools
 
 from salt.exceptions import CommandExecutionError
 
@@ -23,6 +23,7 @@ from _cmha.host.pacemaker import crm, crm_resource, crm_scheduler
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import crm_mon, crm_simulate
 from _cmha.pillar import tolerated
+from _cmha.util import polling
 from _cmha.util.findings import WARNING, Finding
 
 # Seconds between two looks; and where both hosts stand still until it has come, in each first run
@@ -64,7 +65,6 @@ def joined(name, nodes, timeout=120):
                 cms2.example.com: {nodeid: 2, address: 10.1.0.12}
     """
     nodes = _by_name(nodes)
-    end = time.monotonic() + timeout
     try:
         if crm.running():
             return _result(name, True, "Pacemaker is already running")
@@ -72,19 +72,23 @@ def joined(name, nodes, timeout=120):
             return _result(
                 name, None, "would wait for the Corosync members, and then start Pacemaker"
             )
-        while faults := _missing_members(nodes, cmha_corosync.members()):
-            if time.monotonic() >= end:
-                # before the stop, which may log errors of its own
-                logged = "; ".join(cmha_logs.errors())
-                return _result(
-                    name,
-                    False,
-                    f"Pacemaker wasn't started, because after {timeout} s {'; '.join(faults)}. Without "
-                    "its peer, Pacemaker might start a service that already runs on the other host. "
-                    f"{_stop_corosync()}; "
-                    f"{logged or 'check the network and the firewalls between the hosts'}",
-                )
-            time.sleep(_SHORT_PAUSE)
+        faults = polling.until(
+            lambda: _missing_members(nodes, cmha_corosync.members()),
+            timeout,
+            _SHORT_PAUSE,
+            is_reached=lambda faults: not faults,
+        ).seen
+        if faults:
+            # before the stop, which may log errors of its own
+            logged = "; ".join(cmha_logs.errors())
+            return _result(
+                name,
+                False,
+                f"Pacemaker wasn't started, because after {timeout} s {'; '.join(faults)}. Without "
+                "its peer, Pacemaker might start a service that already runs on the other host. "
+                f"{_stop_corosync()}; "
+                f"{logged or 'check the network and the firewalls between the hosts'}",
+            )
     except CommandExecutionError as error:
         return _result(name, False, "; ".join([str(error), *cmha_logs.errors()]))
     return _result(name, True, f"joined: {', '.join(nodes)}")
@@ -128,19 +132,17 @@ def online(name, nodes, timeout=120):
     if __opts__["test"] and not crm.running():
         return _result(name, None, "would wait for the cluster, which doesn't run yet")
     nodes = _by_name(nodes)
-    end = time.monotonic() + timeout
-    while True:
-        is_last = __opts__["test"] or time.monotonic() >= end
-        faults = _faults_of_the_cluster(nodes, every=is_last)
-        if not faults:
-            cmha_logs.forget()
-            return _result(name, True, f"online: {', '.join(nodes)}; DC {crm.dc()}")
-        if __opts__["test"]:
-            return _result(name, None, f"would wait for: {'; '.join(faults)}")
-        if is_last:
-            faults += cmha_logs.errors()
-            return _result(name, False, f"not online within {timeout} s: {'; '.join(faults)}")
-        time.sleep(_SHORT_PAUSE)
+    is_online = not __opts__["test"] and polling.until(
+        lambda: not _faults_of_the_cluster(nodes, every=False), timeout, _SHORT_PAUSE
+    )
+    faults = [] if is_online else _faults_of_the_cluster(nodes, every=True)
+    if not faults:
+        cmha_logs.forget()
+        return _result(name, True, f"online: {', '.join(nodes)}; DC {crm.dc()}")
+    if __opts__["test"]:
+        return _result(name, None, f"would wait for: {'; '.join(faults)}")
+    faults += cmha_logs.errors()
+    return _result(name, False, f"not online within {timeout} s: {'; '.join(faults)}")
 
 
 def _faults_of_the_cluster(nodes, every):
@@ -492,27 +494,33 @@ def started(name, nodes=None, port=None, timeout=600):
     """
     if __opts__["test"] and not crm.running():
         return _result(name, None, "would wait for the resource; the cluster doesn't run yet")
-    end, rests, is_first_look = time.monotonic() + timeout, 0, True
-    while True:
-        where, fault = _fault_of_the_resource(name, nodes, port)
-        if not fault:
-            return _result(name, True, f"started on {where}")
+    rests, looks = polling.Streak(), itertools.count()
+
+    def why_in_vain(seen):
         if __opts__["test"]:
-            return _result(name, None, f"would wait: {fault}")
-        if time.monotonic() >= end:
-            return _result(name, False, f"the resource isn't healthy after {timeout} s: {fault}")
-        if why := _why_nothing_will_happen(name, is_first_look):
-            return _result(name, False, f"{fault}; {why}")
-        is_first_look = False
-        rests = rests + 1 if not isinstance(fault, _MayYetCome) and _says(crm.settled) else 0
-        if rests > _PATIENCE:
-            return _result(
-                name,
-                False,
-                f"{fault}; the cluster is idle, so waiting longer won't help: see salt-run "
-                "cmha.status",
-            )
-        time.sleep(_PAUSE)
+            return None
+        if why := _why_nothing_will_happen(name, is_first_look=next(looks) == 0):
+            return why
+        is_resting = not isinstance(seen[1], _MayYetCome) and _says(crm.settled)
+        if rests.count_looks(is_resting) > _PATIENCE:
+            return "the cluster is idle, so waiting longer won't help: see salt-run cmha.status"
+        return None
+
+    waited = polling.until(
+        lambda: _fault_of_the_resource(name, nodes, port),
+        0 if __opts__["test"] else timeout,
+        _PAUSE,
+        is_reached=lambda seen: not seen[1],
+        find_obstacle=why_in_vain,
+    )
+    where, fault = waited.seen
+    if waited:
+        return _result(name, True, f"started on {where}")
+    if __opts__["test"]:
+        return _result(name, None, f"would wait: {fault}")
+    if waited.obstacle:
+        return _result(name, False, f"{fault}; {waited.obstacle}")
+    return _result(name, False, f"the resource isn't healthy after {timeout} s: {fault}")
 
 
 def _why_nothing_will_happen(name, is_first_look):

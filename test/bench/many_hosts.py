@@ -19,6 +19,7 @@ from masters import PAIR, FakeMaster
 from _cmha.actions import managed_hosts
 from _cmha.cloudera import api, api_inventory
 from _cmha.master import client
+from _cmha.util import polling
 
 SIZES = (300, 3000)
 RUNS = 3
@@ -116,7 +117,7 @@ def measure(size):
 
 
 def main():
-    managed_hosts.time = Clock()
+    managed_hosts.time = polling.time = Clock()
     few, many = map(measure, SIZES)
     print(f"{'Hadoop hosts':18} {SIZES[0]:7} {SIZES[1]:7}   ratio")
     for name in few:

@@ -28,6 +28,7 @@ class PlayedApi:
         self.commands, self.askers = [], []
         clock = SimpleNamespace(monotonic=lambda: self.now, sleep=self.sleep)
         monkeypatch.setattr(managed_hosts, "time", clock)
+        monkeypatch.setattr("_cmha.util.polling.time", clock)
         monkeypatch.setattr(api.Client, "find_version", lambda client: self._log_in(client))  # noqa: PLW0108
         monkeypatch.setattr(api.Client, "get", lambda _, path: self._get(path))
         self.beat()

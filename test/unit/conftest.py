@@ -3,6 +3,7 @@
 import ipaddress
 import re
 import socket
+import time
 from pathlib import Path
 from types import SimpleNamespace
 from xml.etree import ElementTree
@@ -263,6 +264,12 @@ def _loopback_only(monkeypatch):
         return connect(self, address)
 
     monkeypatch.setattr(socket.socket, "connect", guarded)
+
+
+@pytest.fixture(autouse=True)
+def _real_clock_afterwards(monkeypatch):
+    """Several fixtures of one test may give the waits a clock, and end in any order."""
+    monkeypatch.setattr("_cmha.util.polling.time", time)
 
 
 @pytest.fixture

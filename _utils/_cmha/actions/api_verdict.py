@@ -5,9 +5,10 @@ from __future__ import annotations
 import time
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from _cmha.checks import api, roles
+from _cmha.util import polling
 from _cmha.util.findings import ERROR, Finding
 from _cmha.util.host_facts import ApiAnswer
 
@@ -15,9 +16,15 @@ from _cmha.util.host_facts import ApiAnswer
 _PAUSE_SECONDS = 5
 
 
+class _Look(NamedTuple):
+    answer: ApiAnswer | None
+    worse: list[Finding]
+
+
 def wait(action: Any, before: Mapping[str, Any], node: str, lines: list[str]) -> list[Finding]:
     """
-    Returns what is still worse on the node after ``timeouts:started``. Adds what the API says to ``lines``.
+    Returns what is still worse on the node after ``timeouts:started``, or that the service has left it.
+    Adds what the API says to ``lines``.
 
     ``action`` is an ``actions.pair.Pair``, ``before`` its report from before the drill. An API that refuses
     the login isn't asked again and again: failed logins may lock the account.
@@ -29,19 +36,38 @@ def wait(action: Any, before: Mapping[str, Any], node: str, lines: list[str]) ->
         lines += [api.fault_line(host, first)] if before["service"]["nodes"] == [node] else []
         return []
     began = time.monotonic()
+
+    def look() -> _Look:
+        service = action.health()["service"]
+        answer, waited = service.get("api"), time.monotonic() - began
+        if service["nodes"] not in ([], [node]):  # the answer would be about the other host
+            text = f"{action.resource} has left that host for {' and '.join(service['nodes'])}"
+            return _Look(None, [Finding("service-misplaced", ERROR, text, host=host)])
+        if not answer or (answer["fault"] and not answer.get("may_pass")):
+            return _Look(answer, [])
+        return _Look(answer, _find_worse(action.pair, host, first, answer, waited))
+
     with action.step(f"wait until Cloudera Manager reports healthy roles on {node}", [host]):
-        while True:
-            answer = action.health()["service"].get("api")
-            waited = time.monotonic() - began
-            if not answer or (answer["fault"] and not answer.get("may_pass")):
-                lines += [api.fault_line(host, answer)] if answer else []
-                return []
-            worse = _find_worse(action.pair, host, first, answer, waited)
-            if not worse or waited > action.pair["timeouts"]["started"]:
-                lines += [] if answer["fault"] else [api.summary(host, answer)]
-                lead = f"after the move to {node}, "
-                return [replace(each, severity=ERROR, text=lead + each.text) for each in worse]
-            time.sleep(_PAUSE_SECONDS)
+        answer, worse = polling.until(
+            look,
+            action.pair["timeouts"]["started"],
+            _PAUSE_SECONDS,
+            is_reached=lambda seen: not seen.worse,
+            find_obstacle=lambda seen: not seen.answer,
+            describe=_describe,
+        ).seen
+    if answer and not answer["fault"]:
+        lines.append(api.summary(host, answer))
+    elif answer and not worse:
+        lines.append(api.fault_line(host, answer))
+    lead = f"after the move to {node}, "
+    return [replace(each, severity=ERROR, text=lead + each.text) for each in worse]
+
+
+def _describe(seen: _Look) -> str:
+    if seen.answer and seen.answer["fault"]:
+        return "waiting for the API"
+    return f"waiting for {', '.join(each.subject or 'a heartbeat' for each in seen.worse)}"
 
 
 def _find_worse(

@@ -19,6 +19,7 @@ from _cmha.checks import status_service
 from _cmha.cloudera import client_check
 from _cmha.cloudera.client_check import Address
 from _cmha.master.client import Interrupted, Master
+from _cmha.util import polling
 from _cmha.util.findings import Finding
 
 Pair = dict[str, Any]
@@ -90,8 +91,8 @@ def _wait_until_served(
     master: Master, pair: Pair, hosts: list[str], seconds: float
 ) -> checks.Faults:
     """After the master has met a fault. Everybody asks at least once."""
-    end = time.monotonic() + seconds
-    while True:
+
+    def ask() -> checks.Faults:
         answers = master.ask(hosts, "cmha_clients.ask", **pair["clients"], times=_AFTER_A_FAULT)
         for answer in answers.values():
             if isinstance(answer, Interrupted):
@@ -100,9 +101,9 @@ def _wait_until_served(
         if not checks.is_served(faults):
             own = client_check.fault(address_of(pair), _AFTER_A_FAULT)
             faults = {checks.MASTER: own, **faults}
-        if checks.is_served(faults) or time.monotonic() >= end:
-            return faults
-        time.sleep(_RETRY_SECONDS)
+        return faults
+
+    return polling.until(ask, seconds, _RETRY_SECONDS, is_reached=checks.is_served).seen
 
 
 def address_of(pair: Pair) -> Address:
@@ -200,8 +201,12 @@ class Watch:
             f"{node}"
         )
         with action.master.printed(line):
-            while (found := self._look(node, silent)) and time.monotonic() < began + _lag(pair):
-                time.sleep(_RETRY_SECONDS)
+            found = polling.until(
+                lambda: self._look(node, silent),
+                _lag(pair),
+                _RETRY_SECONDS,
+                is_reached=lambda faults: not faults,
+            ).seen
         self._answers = not found
         self._waited += time.monotonic() - began if found and self.were_served else 0
         return found

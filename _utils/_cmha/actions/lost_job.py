@@ -37,13 +37,12 @@ class Loss(NamedTuple):
 
 
 class Lookout:
-    """Of one command. ``before`` is its look at the pair: only a host that was in its cluster can be lost."""
+    """Of one command. ``before`` is its look at the pair: of the ``hosts`` that get its jobs, only one
+    that was in its cluster can be lost."""
 
-    def __init__(self, action: Pair, before: Report) -> None:
+    def __init__(self, action: Pair, before: Report, hosts: list[str]) -> None:
         self._action, self._silence = action, polling.Streak()
-        self._hosts = [
-            host for host in action.hosts if before["nodes"][action.name_of[host]] not in _GONE
-        ]
+        self._hosts = [host for host in hosts if before["nodes"][action.name_of[host]] not in _GONE]
 
     def outlast(self, job: Callable[[], Result]) -> Result:
         """A job that can be repeated is repeated after a restart of Salt."""

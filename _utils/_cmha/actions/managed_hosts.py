@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Collection
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from _cmha.checks import managed_hosts as checks
 from _cmha.cloudera import api_inventory
 from _cmha.cloudera.api_inventory import Inventory
 from _cmha.master.client import HostError, Interrupted, Master
+from _cmha.util import polling
 from _cmha.util.findings import Finding
 
 Report = dict[str, Any]
@@ -24,6 +26,12 @@ _LOOKS = (1 / 3, 1, 4 / 3, 2, 3, 5, 7, _HEARTBEATS)
 _SECONDS, _HURRIED_SECONDS = 30, 4
 # A new server's API, and its balancer, may fail for so long
 _PATIENCE_SECONDS = 30
+
+
+class _Look(NamedTuple):
+    waited: float
+    missing: int
+    fault: str | None
 
 
 def without_api(pair: dict[str, Any]) -> dict[str, Any]:
@@ -121,20 +129,33 @@ class Watch:
         return {"managed_hosts": [each.to_json() for each in self._counts]} if self._counts else {}
 
     def _wait(self, node: str, gone: Collection[str]) -> None:
-        first = seen = self._ask_patiently(gone)
+        first = self._ask_patiently(gone)
         interval = min(max(first["interval"], 1), api_inventory.LONGEST_INTERVAL)
-        began = asked = time.monotonic()
+        began, unread = time.monotonic(), [first]
         result = checks.Count(node)
-        while not seen["fault"]:
+
+        def look() -> _Look:
+            nonlocal result
+            waited = time.monotonic() - began
+            seen = unread.pop() if unread else self._ask_patiently(gone)
+            if seen["fault"]:
+                return _Look(waited, 0, seen["fault"])
             count = self._count(first, seen, checks.list_heard_since(first, seen), node, gone)
             # until each host has had its turn, it says nothing that one is missing
-            if not count.missing or asked > began + interval:
+            if not count.missing or waited > interval:
                 result = count
-            if not count.missing or asked >= began + _HEARTBEATS * interval:
-                break
-            time.sleep(_until_next_look(time.monotonic() - began, interval))
-            asked, seen = time.monotonic(), self._ask_patiently(gone)
-        self._note(result, seen["fault"])
+            return _Look(waited, len(count.missing), None)
+
+        # the limit goes by when a list was asked for: a slow one may be older than the last heartbeat
+        last = polling.until(
+            look,
+            math.inf,
+            lambda: _until_next_look(time.monotonic() - began, interval),
+            is_reached=lambda it: not it.missing and not it.fault,
+            find_obstacle=lambda it: it.fault or it.waited >= _HEARTBEATS * interval,
+            describe=lambda it: f"waiting for {it.missing} of them",
+        ).seen
+        self._note(result, last.fault)
 
     def _count(
         self, first: Inventory, seen: Inventory, heard: set[str], node: str, gone: Collection[str]
@@ -169,10 +190,14 @@ class Watch:
         return seen
 
     def _ask_patiently(self, gone: Collection[str]) -> Inventory:
-        end = time.monotonic() + max(_PATIENCE_SECONDS, self._pair["timeouts"].get("clients", 0))
-        while (seen := self._ask(gone))["may_pass"] and time.monotonic() < end:
-            time.sleep(_HURRIED_SECONDS)
-        return seen
+        return polling.until(
+            lambda: self._ask(gone),
+            max(_PATIENCE_SECONDS, self._pair["timeouts"].get("clients", 0)),
+            _HURRIED_SECONDS,
+            is_reached=lambda seen: not seen["fault"],
+            find_obstacle=lambda seen: not seen["may_pass"],
+            describe=lambda _: "waiting for the API",
+        ).seen
 
     def _ask(
         self, gone: Collection[str], *, with_commands: bool = False, is_hurried: bool = False

@@ -94,7 +94,7 @@ class Proof:
     def move(self, target: str) -> None:
         """A move that its target doesn't serve, or serves worse, goes back."""
         action, origin = self._action, str(self._origin)
-        lookout = Lookout(action, self.report)
+        lookout = Lookout(action, self.report, [action.host_of[target]])
         self.clients.note_how_agents_fare()
         has_moved = False
         try:

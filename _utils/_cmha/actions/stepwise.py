@@ -55,7 +55,7 @@ class Stepwise(Pair):
         )
 
     def _work(self, work: Callable[[Report], str | None], report: Report) -> str | None:
-        self.lookout = Lookout(self, report)
+        self.lookout = Lookout(self, report, self.hosts)
         try:
             return work(report)
         except HostError as error:

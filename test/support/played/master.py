@@ -294,9 +294,9 @@ class _Jobs:
     def cmha_served_settle_failure(self, verdict):
         self.host.failed_start.verdict = verdict
 
-    def cmha_roles_wait(self, roles, seconds, resource):
+    def cmha_roles_wait(self, roles, seconds, **_):
         if not self._wait_for_roles(roles, seconds):
-            raise HostError(f"{self.host.name}: roles of {resource} are missing")
+            raise HostError(f"{self.host.name}: roles are missing")
 
     def _wait_for_roles(self, roles, seconds):
         """While Pacemaker keeps the agent here."""

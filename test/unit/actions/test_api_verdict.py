@@ -51,9 +51,9 @@ def api(master, pair, monkeypatch):
 
     pair.answers["cmha_host.health"] = health
     pair.answers["cmha_move.move"] = move
-    monkeypatch.setattr(
-        api_verdict, "time", SimpleNamespace(monotonic=lambda: found.now, sleep=sleep)
-    )
+    clock = SimpleNamespace(monotonic=lambda: found.now, sleep=sleep)
+    monkeypatch.setattr(api_verdict, "time", clock)
+    monkeypatch.setattr("_cmha.util.polling.time", clock)
     return found
 
 
@@ -165,3 +165,10 @@ def test_a_drill_waits_for_a_slow_api(api, failover, until, fails):
     api.says = lambda host: slow if host == "h2" and api.now < until else answer()
     error = failover(drill=True)["error"]
     assert (bool(error), "isn't known" in str(error), api.now >= 20) == (fails, fails, True)
+
+
+def test_the_old_hosts_health_is_not_taken_for_that_of_a_target_that_was_given_up(api, pair):
+    action, api.says = Pair({}, "east", PAIR), lambda _: answer()
+    before = action.health()
+    (found,) = api_verdict.wait(action, before, "cms2", [])
+    assert (found.code, "for cms1" in found.text, api.now) == ("service-misplaced", True, 0)

@@ -136,7 +136,7 @@ def test_a_start_far_longer_than_any_timeout_of_pillar(upgraded):
         (KeyboardInterrupt(), "interrupted"),
         (SystemExit(), "interrupted"),
         (STARTING, "first-start-unfinished"),
-        (HostError("h2 is silent", host_state.SILENT), "host-error"),
+        (HostError("h2 is silent", host_state.SILENT), "host-silent"),
     ],
 )
 def test_a_wait_that_ends_leaves_the_start_alone_and_is_taken_up_again(

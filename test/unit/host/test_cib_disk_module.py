@@ -34,7 +34,7 @@ def disk(load_file, tmp_path, monkeypatch):
             grains={"id": "cms1"},
         )
         monkeypatch.setattr(module, "_WRITTEN", 60 if len(saved) > 1 else 0)
-        monkeypatch.setattr(module.time, "sleep", write)
+        monkeypatch.setattr("time.sleep", write)
         if saved:
             write()
         module.asked = asked

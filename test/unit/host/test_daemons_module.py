@@ -231,7 +231,9 @@ def running(load_file, tmp_path, monkeypatch, clock):
         for name in names:
             start(name)
         monkeypatch.setattr(module, "_PROC", str(tmp_path))
-        monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=clock.monotonic, sleep=sleep))
+        monkeypatch.setattr(
+            "_cmha.util.polling.time", SimpleNamespace(monotonic=clock.monotonic, sleep=sleep)
+        )
         return module
 
     return runs
@@ -287,7 +289,7 @@ def stopping(load_file, monkeypatch, clock):
             },
         )
         monkeypatch.setattr(module.salt.utils.systemd, "booted", lambda: systemd)
-        module.time, module.asked = clock, asked
+        module.asked = asked
         return module
 
     return through

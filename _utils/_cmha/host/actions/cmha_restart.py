@@ -10,8 +10,6 @@ A newer Pacemaker undoes that change. There the resource agent restarts its serv
 
 from __future__ import annotations
 
-import time
-
 from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import configuration, last_operation
@@ -20,7 +18,7 @@ from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_scheduler
 from _cmha.host.system import cmha_bounded, start_guard
 from _cmha.pacemaker import cli
-from _cmha.util import versions
+from _cmha.util import polling, versions
 
 _PAUSE_SECONDS = 0.5
 # Looks in a row at a cluster that rests, after which it won't act any more
@@ -56,15 +54,17 @@ def restart(resource: str, timeout: int = 600) -> bool:
         return True
     outdated = dict.fromkeys(before, last_operation.OUTDATED)
     _record(resource, node, outdated)
-    end, rests = time.monotonic() + timeout, 0
-    while _digests(resource, node) == outdated:
-        rests = rests + 1 if crm.settled() else 0
-        if rests > _PATIENCE or time.monotonic() > end:
-            _record(resource, node, before)
-            raise CommandExecutionError(
-                f"{__grains__['id']}: Pacemaker hasn't restarted {resource}; see salt-run cmha.status"
-            )
-        time.sleep(_PAUSE_SECONDS)
+    rests = polling.Streak()
+    if not polling.until(
+        lambda: _digests(resource, node) != outdated,
+        timeout,
+        _PAUSE_SECONDS,
+        find_obstacle=lambda _: rests.count_looks(crm.settled()) > _PATIENCE,
+    ):
+        _record(resource, node, before)
+        raise CommandExecutionError(
+            f"{__grains__['id']}: Pacemaker hasn't restarted {resource}; see salt-run cmha.status"
+        )
     return True
 
 

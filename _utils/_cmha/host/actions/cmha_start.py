@@ -8,7 +8,6 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
-import time
 from typing import Any
 
 import salt.utils.systemd
@@ -19,6 +18,7 @@ from _cmha.host.pacemaker import crm
 from _cmha.host.sbd import cmha_sbd
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import crm_mon
+from _cmha.util import polling
 from _cmha.util.daemon_logs import PROGRAMS
 from _cmha.util.processes import cluster_pids, read_stat
 
@@ -127,12 +127,7 @@ def _stop(service: str) -> bool:
     else:
         command = ["service", service, "stop"]
     cmha_bounded.run(command, _STOP_SECONDS)
-    end = time.monotonic() + _END_SECONDS
-    while _pids(service):
-        if time.monotonic() > end:
-            return False
-        time.sleep(0.2)
-    return True
+    return polling.until(lambda: not _pids(service), _END_SECONDS, 0.2).is_reached
 
 
 def _kill(service: str) -> None:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import math
 import os
 import re
 import subprocess
-import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import IO, Any
@@ -54,8 +54,7 @@ def work(salt: Salt, family: str) -> None:
     """Do what ``start`` has recorded."""
     _need_stopped_cluster()
     record = _load()
-    while salt["state.running"]():
-        time.sleep(1)
+    polling.until(lambda: not salt["state.running"](), math.inf, 1)
     minions = list(filter(salt["service.status"], filter(salt["service.available"], _MINIONS)))
     # also the supervisor, since a patch's own state may start the agent, and the guard would fail that
     services = sorted({record["service"], *start_guard.find_services()})

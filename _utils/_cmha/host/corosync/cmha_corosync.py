@@ -11,7 +11,6 @@ import os
 import re
 import stat
 import tempfile
-import time
 
 import salt.utils.files
 import salt.utils.path
@@ -28,7 +27,7 @@ from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded, cmha_daemons
 from _cmha.pillar import platform as cmha_platform
-from _cmha.util import private_file
+from _cmha.util import polling, private_file
 
 # corosync-cmapctl(8) since 2.0; corosync-objctl(8) in 1.x.
 _MAP_READERS = ("corosync-cmapctl", "corosync-objctl")
@@ -258,10 +257,9 @@ def reload():
         raise CommandExecutionError(
             f"{__grains__['id']}: Corosync failed to reload corosync.conf: {said}"
         )
-    end = time.monotonic() + _RELOAD_TIME
-    while (left := pending())["changes"] and time.monotonic() < end:
-        time.sleep(0.2)
-    return left
+    return polling.until(
+        pending, _RELOAD_TIME, 0.2, is_reached=lambda left: not left["changes"]
+    ).seen
 
 
 def stop():

@@ -6,7 +6,6 @@ import email.utils
 import os
 import shutil
 import tempfile
-import time
 from xml.etree import ElementTree
 
 import salt.utils.files
@@ -17,7 +16,7 @@ from _cmha.cib import first_start
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded
-from _cmha.util import limits, private_file, regular_file
+from _cmha.util import limits, polling, private_file, regular_file
 
 _WRITTEN = 3  # seconds within which a change is on the disk
 # The CIB manager, by its name before Pacemaker 2 or since, writes again when it gets this signal
@@ -39,14 +38,14 @@ def outdated(xml):
 
     Source: Pacemaker's daemons/based/based_io.c, "Disabling CIB disk writes after failure".
     """
-    live, end = ElementTree.fromstring(xml), time.monotonic() + _WRITTEN
-    while True:
-        saved = ElementTree.fromstring(_on_disk())
-        if _is_whole(saved, live):
-            return []
-        if time.monotonic() > end:
-            return [".".join(map(str, _version(each))) for each in (saved, live)]
-        time.sleep(0.2)
+    live = ElementTree.fromstring(xml)
+    waited = polling.until(
+        lambda: ElementTree.fromstring(_on_disk()),
+        _WRITTEN,
+        0.2,
+        is_reached=lambda saved: _is_whole(saved, live),
+    )
+    return [] if waited else [".".join(map(str, _version(each))) for each in (waited.seen, live)]
 
 
 def save():

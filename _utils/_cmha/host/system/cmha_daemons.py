@@ -7,7 +7,6 @@ import contextlib
 import hashlib
 import os
 import re
-import time
 
 import salt.utils.atomicfile
 import salt.utils.files
@@ -17,7 +16,7 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.host.dunders import __grains__, __opts__, __salt__
 from _cmha.host.system import cmha_bounded
-from _cmha.util import package_lists
+from _cmha.util import package_lists, polling
 from _cmha.util.processes import cluster_pids, read_stat
 
 # Whom invoke-rc.d(8) asks whether a package may start its daemon, and where somebody else's is meanwhile.
@@ -183,16 +182,15 @@ def missing():
 
     Source: proc(5); Pacemaker's daemons/pacemakerd, "Not respawning", "until cluster returns".
     """
-    end = time.monotonic() + _RESPAWN
-    while True:
+
+    def list_gone():
         there = {name for name, state in _processes() if state != "Z"}
         if not {"pacemakerd", "corosync"} <= there:
             return []
         wanted = next((each for each in (_SINCE_2, _BEFORE_2) if there.intersection(each)), ())
-        gone = [name for name in wanted if name[:_COMM] not in there]
-        if not gone or time.monotonic() > end:
-            return gone
-        time.sleep(0.2)
+        return [name for name in wanted if name[:_COMM] not in there]
+
+    return polling.until(list_gone, _RESPAWN, 0.2, is_reached=lambda gone: not gone).seen
 
 
 def lasts(name):
@@ -204,12 +202,11 @@ def lasts(name):
 
     Source: proc(5).
     """
-    end = time.monotonic() + _ENDS
-    while any(each == name[:_COMM] and age > _STARTS for each, age in _ages()):
-        if time.monotonic() > end:
-            return True
-        time.sleep(0.2)
-    return False
+
+    def is_gone():
+        return not any(each == name[:_COMM] and age > _STARTS for each, age in _ages())
+
+    return not polling.until(is_gone, _ENDS, 0.2)
 
 
 def _ages():
@@ -268,14 +265,11 @@ def stop(name, seconds=180):
     if _has_ended(name):
         return True
     __salt__["service.stop"](name, no_block=True)
-    end = time.monotonic() + seconds
-    while not _has_ended(name):
-        if time.monotonic() > end:
-            raise CommandExecutionError(
-                f"{__grains__['id']}: {name} was told to stop {seconds:g} s ago and is still running; "
-                f"run systemctl status {name} on that host to see what it is waiting for, as it may yet stop"
-            )
-        time.sleep(0.2)
+    if not polling.until(lambda: _has_ended(name), seconds, 0.2):
+        raise CommandExecutionError(
+            f"{__grains__['id']}: {name} was told to stop {seconds:g} s ago and is still running; "
+            f"run systemctl status {name} on that host to see what it is waiting for, as it may yet stop"
+        )
     return True
 
 
