@@ -185,6 +185,7 @@ class _Leave(Pair):
         ]
         if faults:
             raise HostError.of(*faults, lead=f"{host} stays in its cluster: ")
+        self.clear_own_move(report)
         with proof.watching(self, report) as proven:
             with self.step(f"stop Pacemaker and Corosync on {host}", [host]):
                 self.master.need([host], "cmha_corosync.leave")

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from _cmha.pacemaker import fence_agents
+
 
 class Awaited:
     """Follows one stop and start. ``leaving`` is the node where the service is about to stop: Pacemaker 1.1
@@ -32,5 +34,15 @@ class Awaited:
         if "Stopping" in states or self._leaving:
             return f"stopping on {where}"
         what = "the login page" if self._pair["role"] == "server" else "the roles"
+        what = " and ".join(_list_busy(cluster, resource)) or what
         state = "starting" if self._is_started_anew else "started"
         return f"{state} on {where}: waiting for {what}"
+
+
+def _list_busy(cluster: Mapping[str, Any], service: str) -> list[str]:
+    """The other resources with an operation under way. Nobody waits for a fence device."""
+    return [
+        name
+        for name, each in cluster["resources"].items()
+        if name != service and each["pending"] and not fence_agents.can_fence(each["agent"])
+    ]

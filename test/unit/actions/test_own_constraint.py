@@ -4,7 +4,7 @@ import pytest
 from pair_at_master import fails
 from played import commands, facts_of, stage
 
-from _cmha.actions import patch, pause, rejoin, restart
+from _cmha.actions import leave, patch, pause, rejoin, restart
 
 LEFT = "move-constraint-left"
 
@@ -56,6 +56,11 @@ def test_a_constraint_that_cannot_be_removed_keeps_nobody_from_a_resume(played):
         False,
         True,
     )
+
+
+def test_a_standby_that_leaves_removes_it(played):
+    done = leave.leave(played.opts, stage.SITE, played.outlines[0], "cms1", confirm=True)
+    assert (done["error"], played.pair.moves_to) == (None, None)
 
 
 def test_a_rejoin_removes_it(played):

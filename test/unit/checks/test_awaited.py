@@ -43,3 +43,10 @@ def test_a_host_that_dies_meanwhile_is_named():
 
 def test_a_service_that_is_only_verified_is_not_called_starting():
     assert Awaited(PAIR).describe(cluster("cms1")) == "started on cms1: waiting for the login page"
+
+
+def test_another_resource_is_named_in_place_of_the_login_page_but_no_fence_device():
+    seen = cluster("cms1")
+    for name, agent in (("vip", "ocf:heartbeat:IPaddr2"), ("bmc", "stonith:fence_ipmilan")):
+        seen["resources"][name] = {"agent": agent, "pending": "Starting"}
+    assert Awaited(PAIR).describe(seen) == "started on cms1: waiting for vip"

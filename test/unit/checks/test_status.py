@@ -116,8 +116,9 @@ def test_each_field_is_documented(judge, facts, formula):
     fields = {*judge(facts, device="h3"), *added_at_the_master, *only_with_new_options}
     fields |= {
         "layout",
+        "moving",
         "warnings",
-    }  # only with any, see test_layout.py and test_status_warnings.py
+    }  # only with any, see test_layout.py, test_own_constraint.py and test_status_warnings.py
     assert fields == documented, "say the same in docs/scripts.md"
 
 

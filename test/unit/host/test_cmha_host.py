@@ -299,6 +299,15 @@ CIB = (
 )
 
 
+@pytest.mark.parametrize("looks", [(False, False), (True, False), (False, True)])
+def test_a_host_says_whether_its_job_uses_the_constraint_of_a_move(host, there, looks):
+    own = 'id="cli-prefer-x" score="+INFINITY"'
+    host.__salt__["crm.query"] = lambda: CIB.replace('id="cli-ban-x"', own)
+    host.__salt__["move_lock.is_held"] = iter(looks).__next__
+    (found,) = host.health()["leftovers"]
+    assert (found["is_own"], found["is_in_use"]) == (True, any(looks))
+
+
 def test_preflight_and_status_look_by_pillars_directories_and_servers(host, there):
     asked = []
     host.__salt__["cmha_needs.gather"] = lambda *_, site, **__: asked.append(site)
