@@ -3,6 +3,7 @@
 import ipaddress
 import re
 import socket
+import time
 from pathlib import Path
 from types import SimpleNamespace
 from xml.etree import ElementTree
@@ -57,6 +58,14 @@ def without_version(xml):
     return re.sub(r'(epoch|num_updates)="\d+"', "", xml)
 
 
+def as_crm_resource(command):
+    """cmha makes a move's constraint with cibadmin. This is the command that has the same effect."""
+    if command[:2] != ["cibadmin", "--create"]:
+        return command
+    location = ElementTree.fromstring(command[-1]).attrib
+    return ["crm_resource", "--move", "--resource", location["rsc"], "--node", location["node"]]
+
+
 class Cluster:
     """What the commands of Pacemaker do, as far as the module asks for it."""
 
@@ -84,7 +93,7 @@ class Cluster:
         assert all(isinstance(word, str) for word in command)
         assert options["python_shell"] is False
         assert options["output_loglevel"] == "quiet"
-        self.commands.append(command)
+        self.commands.append(as_crm_resource(command))
         self.stdins.append(stdin)
         code, text = self.answer(command, stdin) if self.is_running else (102, "")
         output, error = (text, "") if code in (0, 1) else ("", text)
@@ -113,6 +122,8 @@ class Cluster:
         )
 
     def _cibadmin(self, command, stdin):
+        if "--create" in command:
+            return self._crm_resource(as_crm_resource(command), stdin)
         return self._patch(stdin) if "--patch" in command else (0, self.cib)
 
     def _patch(self, stdin):
@@ -255,16 +266,24 @@ def _loopback_only(monkeypatch):
     monkeypatch.setattr(socket.socket, "connect", guarded)
 
 
+@pytest.fixture(autouse=True)
+def _real_clock_afterwards(monkeypatch):
+    """Several fixtures of one test may give the waits a clock, and end in any order."""
+    monkeypatch.setattr("_cmha.util.polling.time", time)
+
+
 @pytest.fixture
-def clock():
-    """A clock that moves on when someone sleeps. It takes the place of a module's ``time``, and of that
-    alone: the test runner's own threads live by the real one."""
+def clock(monkeypatch):
+    """A clock that moves on when someone sleeps. Each wait goes by it, and it takes the place of a module's
+    ``time``. The test runner's own threads live by the real one."""
     now = [0.0]
-    return SimpleNamespace(
+    played = SimpleNamespace(
         monotonic=lambda: now[0],
         time=lambda: now[0],
         sleep=lambda seconds: now.__setitem__(0, now[0] + seconds),
     )
+    monkeypatch.setattr("_cmha.util.polling.time", played)
+    return played
 
 
 @pytest.fixture

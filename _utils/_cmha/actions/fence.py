@@ -247,6 +247,7 @@ class _Fence(Drilling):
                 return done
             if runs_here:
                 self.refuse_if_database_refuses(name, peer)
+            self.clear_own_move_and_tell(report, done["done"])
             with proof.watching(self, report) as proven:
                 began = time.monotonic()
                 self._fence(name, peer, done["done"])
@@ -375,7 +376,9 @@ class _Fence(Drilling):
 
     def _has_started(self, peer):
         peer_host = self.host_of[peer]
-        self.master.need([peer_host], "crm_resource.wait", self.pair["timeouts"]["started"])
+        self.master.need(
+            [peer_host], "crm_resource.wait", self.pair["timeouts"]["started"], with_devices=False
+        )
         return bool(self.master.need([peer_host], "crm.started", self.resource)[peer_host])
 
     def _follow(self, proven, action, peer, done):

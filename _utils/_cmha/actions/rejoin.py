@@ -109,8 +109,7 @@ class Rejoin(Pair):
                 done["next"] = self._what_it_does(host, peer, out, left, moves)
                 done["next"] = ". ".join([done["next"], *self._why_unfit(report, name)])
             else:
-                if left:
-                    self.joining.clear(name, peer, left, done["done"])
+                self._clear_constraints(report, name, left, done["done"])
                 done["done"] += [moves] if moves else []
                 self._take_in(report, host, out, done["done"])
         except HostError as error:
@@ -118,6 +117,12 @@ class Rejoin(Pair):
             if self.joining.has_tried_start:  # the error has the newer log lines
                 done["causes"] = {**done["causes"], "logs": {}}
         return self.with_warnings({**done, **self.managed.summary()})
+
+    def _clear_constraints(self, report, name, left, done):
+        if left:
+            self.joining.clear(name, self.peer_of(name), left, done)
+        else:
+            self.clear_own_move_and_tell(report, done)
 
     def _check_move(self, report, name, peer, done):
         lead = f"refused, Pacemaker would move {self.resource} away from {peer}, and "
@@ -190,7 +195,9 @@ class Rejoin(Pair):
         with self.step(f"stop Pacemaker and Corosync on {host}", [host]):
             self.master.need([host], "cmha_corosync.leave")
         done.append(f"{host} is out of its cluster again")
-        self.master.need([peer_host], "crm_resource.wait", self.pair["timeouts"]["started"])
+        self.master.need(
+            [peer_host], "crm_resource.wait", self.pair["timeouts"]["started"], with_devices=False
+        )
         proven.wait([peer_host])
 
     def _forgive(self, report, peer, done):

@@ -289,12 +289,6 @@ class Master:
                     errors[host] = _error(cmha_presence.OLD_PYTHON, host, **words)
         return errors
 
-    def is_at_work(self, hosts: list[str], question: str) -> bool:
-        """Whether one of these hosts still works at that question, whoever has asked it."""
-        answers = self.ask(hosts, "saltutil.is_running", DOOR).values()
-        jobs = (job for each in answers if isinstance(each, list) for job in each)
-        return any(job["arg"][:1] == [question] for job in jobs)
-
     def need(self, hosts, function, *arguments, **options):
         """The answers by host; raises the first HostError."""
         answers = self.ask(hosts, function, *arguments, **options)

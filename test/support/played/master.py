@@ -18,7 +18,7 @@ from _cmha.cib import holder, pause_mark
 from _cmha.cloudera import client_check
 from _cmha.master import journals, own_host
 from _cmha.master.client import HostError, Interrupted
-from _cmha.util import tcp
+from _cmha.util import polling, tcp
 
 ONLINE_SECONDS, STARTED_SECONDS = 120, 300
 _PORTS = {"server": 7180, "agent": 9000}
@@ -125,6 +125,7 @@ class Master(FakeMaster):
             (clients, "time", clock),
             (first_start, "time", clock),
             (recording, "time", self.site.clock),
+            (polling, "time", clock),
             (status_service, "time", SimpleNamespace(time=lambda: facts_of.EPOCH)),
             (own_host, "find", lambda *_: self.runs_on),
             (journals, "from_mine", lambda *_: {}),
@@ -272,7 +273,7 @@ class _Jobs:
 
     # --- waits -----------------------------------------------------------------------------------
 
-    def crm_resource_wait(self, seconds):
+    def crm_resource_wait(self, seconds, **_):
         self._wait(lambda: self.pair.is_at_rest, seconds)
 
     def crm_resource_comes_up(self, _resource, _node, seconds):
@@ -297,9 +298,20 @@ class _Jobs:
     def cmha_served_settle_failure(self, verdict):
         self.host.failed_start.verdict = verdict
 
-    def cmha_roles_wait(self, roles, seconds):
-        if not self._wait(lambda: self.host.roles >= set(roles), seconds):
+    def cmha_roles_wait(self, roles, seconds, **_):
+        if not self._wait_for_roles(roles, seconds):
             raise HostError(f"{self.host.name}: roles are missing")
+
+    def _wait_for_roles(self, roles, seconds):
+        """While Pacemaker keeps the agent here."""
+
+        def is_given_up():
+            return self.pair.where is not self.host and bool(
+                self.pair.where or self.pair.is_at_rest
+            )
+
+        self._wait(lambda: self.host.roles >= set(roles) or is_given_up(), seconds)
+        return self.host.roles >= set(roles)
 
     # --- steps -----------------------------------------------------------------------------------
 
@@ -377,7 +389,7 @@ class _Jobs:
         self.site.tick()
         return {"seconds": 5.0, "said": f"{self.host.name} was able to reboot node {node}"}
 
-    def crm_resource_clear(self, _resource, node=None):
+    def crm_resource_clear(self, _resource, node=None, **_):
         self._need_cluster()
         if self.pair.moves_to and node in (None, self.pair.moves_to.name):
             self.pair.moves_to = None
@@ -467,7 +479,7 @@ class _Jobs:
         self._need_cluster()
         pair, origin = self.pair, self.pair.where
         has_come = self._move_to(pair.host(node))
-        if has_come and self._wait(lambda: self.host.roles >= set(roles), STARTED_SECONDS):
+        if has_come and self._wait_for_roles(roles, STARTED_SECONDS):
             return {"away": 1.0, "seen_by": "a client", "started": [node], "overcome": []}
         if has_come:
             self._move_to(origin)
@@ -475,7 +487,7 @@ class _Jobs:
 
     def _move_to(self, host):
         """If this host dies meanwhile, the constraint stays behind."""
-        self.pair.moves_to = host
+        self.pair.moves_to, self.pair.mover = host, (self.host.name, self._boot)
         self.crm_resource_wait(STARTED_SECONDS)
-        self.pair.moves_to = None
+        self.pair.moves_to = self.pair.mover = None
         return self.pair.where is host

@@ -122,13 +122,6 @@ def test_without_a_gate_nothing_is_synced_and_the_last_release_is_read(hosts):
     assert hosts.jobs == [("cmha_host.fitness", *BOTH), ("cmha_host.fitness", "h2")]
 
 
-@pytest.mark.parametrize(("arguments", "is_at_work"), [(["cmha_move.move"], True), (["x"], False)])
-def test_a_job_is_found_by_its_question(master, monkeypatch, arguments, is_at_work):
-    answers = {"h1": [{"fun": DOOR, "arg": arguments}], "h2": client.HostError("silent")}
-    monkeypatch.setattr(master, "ask", lambda *_: answers)
-    assert master.is_at_work(BOTH, "cmha_move.move") == is_at_work
-
-
 def test_a_host_that_takes_modules_in_for_too_long_is_late(master, hosts, monkeypatch):
     """The others go on with theirs."""
     hosts.code = dict.fromkeys(BOTH, "another")

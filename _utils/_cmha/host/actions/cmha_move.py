@@ -10,7 +10,8 @@ from _cmha.cloudera import client_check
 from _cmha.host.cloudera import cmha_failed_start, cmha_page, cmha_roles, scm_active
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_resource
-from _cmha.host.pacemaker.crm_resource import StartFailed
+from _cmha.host.pacemaker.crm_resource import MoveFailed, StartFailed
+from _cmha.host.system import move_lock
 from _cmha.pacemaker import crm_mon
 from _cmha.util import host_fault, polling
 
@@ -46,15 +47,16 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
     def answered():
         try:
             if roles:
-                cmha_roles.wait(roles, timeout, client.ask)
-            client.ask_until_answered(timeout)
+                cmha_roles.wait(roles, timeout, client.ask, resource)
+            client.ask_until_answered(timeout, crm_resource.Stay(resource, node).find_end)
         except CommandExecutionError as error:
             if served:
                 raise  # it goes back to where somebody answered
-            late.append(StartFailed(str(error)))
+            late.append(error if isinstance(error, MoveFailed) else StartFailed(str(error)))
 
     try:
-        started = crm_resource.move(resource, node, timeout, watch=watch, until=answered)
+        with move_lock.held():
+            started = crm_resource.move(resource, node, timeout, watch=watch, until=answered)
         if late:
             raise late[0]
         if client.is_missing:  # where it was there already
@@ -73,7 +75,8 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
     over = [each for each in _failed(resource, node) if each not in failed_before]
     if over:
         crm_resource.cleanup(resource, node)
-        crm_resource.wait(timeout)  # Pacemaker has forgotten where it runs, and probes
+        # Pacemaker has forgotten where it runs, and probes
+        crm_resource.wait(timeout, with_devices=False)
     refusal = _find_lasting_refusal(pages) if was_admitted else None
     return {
         **({"refusal": refusal} if refusal else {}),
@@ -132,12 +135,10 @@ class _Client:
         self._last_answer, self._answerer, self.is_missing = now, answerer, False
         return True
 
-    def ask_until_answered(self, timeout):
-        end = time.monotonic() + timeout
-        while not self.ask():
-            if time.monotonic() > end:
-                raise CommandExecutionError(
-                    f"{__grains__['id']}: the resource is started, but the service didn't answer within "
-                    f"{timeout} s"
-                )
-            time.sleep(_PAUSE)
+    def ask_until_answered(self, timeout, find_end=lambda: None):
+        waited = polling.until(self.ask, timeout, _PAUSE, find_obstacle=lambda _: find_end())
+        if not waited:
+            raise waited.obstacle or CommandExecutionError(
+                f"{__grains__['id']}: the resource is started, but the service didn't answer within "
+                f"{timeout} s"
+            )

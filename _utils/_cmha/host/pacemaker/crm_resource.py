@@ -4,20 +4,29 @@ What is done to a resource of Pacemaker's: move it, forget its failures, ask its
 Named after the tool that does it, ``crm_resource(8)``.
 """
 
+from __future__ import annotations
+
 import contextlib
+import math
 import time
 
 from salt.exceptions import CommandExecutionError
 
+from _cmha.checks import status_fencing
+from _cmha.cib import own_move
 from _cmha.host.dunders import __grains__
-from _cmha.host.pacemaker import cmha_resource_agent, crm
+from _cmha.host.pacemaker import cmha_resource_agent, crm, crm_scheduler
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
-from _cmha.pacemaker import crm_mon
+from _cmha.pacemaker import crm_mon, fence_agents
+from _cmha.util import polling
 from _cmha.util.host_fault import HostFaultError
 
 # Seconds for which a cluster rests that won't do anything more
 _PATIENCE = 10
+
+# Seconds for one ``crm_resource --wait``, where a fence device may be all that it waits for
+_SHORT_TURN = 4
 
 # Seconds that crm_resource has beside those that it was told itself
 _USUAL = 30
@@ -51,7 +60,7 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
             begin_move(resource, node)
             _wait_for_start(resource, node, timeout, watch, failed_before)
             _wait_for_more(until)
-    except _MoveFailed as error:
+    except MoveFailed as error:
         if keep:
             raise
 
@@ -67,24 +76,26 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
 
 
 def begin_move(resource, node):
-    """Let a move begin, and wait for nothing.
+    """Let a move begin, and wait for nothing. Its constraint takes the place of an earlier move's.
 
-    Source: ``crm_resource(8)``.
+    Source: ``cibadmin(8)``.
     """
-    # the constraint takes the place of one that an earlier call has made
-    _crm_resource(f"moving {resource} to {node}", "--move", "--resource", resource, "--node", node)
+    doing = f"moving {resource} to {node}"
+    _cibadmin(doing, "--delete", own_move.to_pattern(resource, only_own=False))
+    _cibadmin(doing, "--create", own_move.to_xml(resource, node))
     return True
 
 
-def clear(resource, node=None):
-    """Remove the location constraints that moves of a resource have left behind.
+def clear(resource, node=None, only_own=False):
+    """Remove the location constraints that moves of a resource have left behind, or only cmha's.
 
     Source: ``crm_resource(8)``.
     """
-    only = ["--node", node] if node else []
-    _crm_resource(
-        f"clearing the constraints of {resource}", "--clear", "--resource", resource, *only
-    )
+    doing = f"clearing the constraints of {resource}"
+    if only_own:
+        _cibadmin(doing, "--delete", own_move.to_pattern(resource, only_own=True))
+    else:
+        _crm_resource(doing, "--clear", "--resource", resource, *(["--node", node] if node else []))
     return True
 
 
@@ -99,35 +110,48 @@ def cleanup(resource=None, node=None):
     return True
 
 
-def wait(timeout=600):
-    """Wait until the cluster has nothing left to do.
+def wait(timeout=600, with_devices=True):
+    """Wait until the cluster has nothing left to do; unless ``with_devices``, but for its fence devices.
 
     Source: ``crm_resource(8)``.
     """
     crm.without_cluster()
     end = time.monotonic() + int(timeout)
     doing = f"waiting {timeout} s for the cluster to become idle"
-    answer = _wait_until(end)
-    while answer["retcode"] in _WAIT_TIMEOUT_CODES and time.monotonic() < end:
-        if _rests_with_unmanaged_failure():
+    turn = _PATIENCE if with_devices else _SHORT_TURN
+
+    def is_over(answer):
+        if answer["retcode"] not in _WAIT_TIMEOUT_CODES:
             return True
-        answer = _wait_until(end)
+        return _rests_with_unmanaged_failure() or not (with_devices or _has_work_beside_devices())
+
+    waited = polling.until(
+        lambda: _wait_for_a_turn(min(turn, end - time.monotonic())),
+        int(timeout),
+        0,
+        is_reached=is_over,
+        find_obstacle=lambda _: not with_devices and _list_fenced_in_vain(),
+    )
+    answer = waited.seen
+    if waited.obstacle:
+        raise CommandExecutionError(
+            f"{__grains__['id']}: Pacemaker can't continue, because the fencing of "
+            f"{' and '.join(waited.obstacle)} has failed; see salt-run cmha.status"
+        )
     if crm_commands.is_unknown(answer):
         # before Pacemaker 1.1.13
-        while not crm.settled():
-            if time.monotonic() > end:
-                raise CommandExecutionError(
-                    f"{__grains__['id']}: {doing} failed: the cluster is still busy"
-                )
-            time.sleep(0.5)
-    elif answer["retcode"] != 0:
+        if not polling.until(crm.settled, end - time.monotonic()):
+            raise CommandExecutionError(
+                f"{__grains__['id']}: {doing} failed: the cluster is still busy"
+            )
+    elif not waited or answer["retcode"] not in (0, *_WAIT_TIMEOUT_CODES):
         _raise_failed(doing, answer)
     return True
 
 
-def _wait_until(end):
-    """One turn of ``crm_resource --wait``, which has its own limit, and says what it waited for."""
-    seconds = max(1, min(_PATIENCE, round(end - time.monotonic())))  # 0 would mean an hour
+def _wait_for_a_turn(seconds):
+    """Of ``crm_resource --wait``, which has its own limit, and says what it waited for."""
+    seconds = max(1, round(seconds))  # 0 would mean an hour
     return cmha_bounded.run(
         ["crm_resource", "--wait", f"--timeout={seconds}s"], seconds=seconds + _USUAL
     )
@@ -141,6 +165,30 @@ def _rests_with_unmanaged_failure():
     except CommandExecutionError:
         return False
     return any(each["failed"] and not each["managed"] for each in resources) and crm.settled()
+
+
+def _has_work_beside_devices():
+    """Or may have. A device whose BMC is dead keeps Pacemaker busy for minutes, and holds nothing else up."""
+    try:
+        seen = crm.status()
+        others = {
+            name: each
+            for name, each in seen["resources"].items()
+            if not fence_agents.can_fence(each["agent"])
+        }
+        if not seen["dc"] or any(each["pending"] for each in others.values()):
+            return True
+        effects = crm_scheduler.predict(crm.query_unmasked()[0])
+    except CommandExecutionError:
+        return True
+    return effects is None or any(each["what"].partition(":")[0] in others for each in effects)
+
+
+def _list_fenced_in_vain():
+    try:
+        return status_fencing.seen(crm.status(), {}).get("in_vain")
+    except CommandExecutionError:
+        return None
 
 
 def comes_up(resource, node, timeout=600):
@@ -181,6 +229,14 @@ def _crm_resource(doing, *options):
         _raise_failed(doing, answer)
 
 
+def _cibadmin(doing, verb, xml):
+    """Changes the constraints."""
+    crm.without_pacemaker()
+    answer = cmha_bounded.run(["cibadmin", verb, "--scope", "constraints", "--xml-text", xml])
+    if answer["retcode"] != 0:
+        _raise_failed(doing, answer)
+
+
 def _raise_failed(doing, answer):
     said = crm_commands.said(answer)
     raise CommandExecutionError(f"{__grains__['id']}: {doing} failed: {said}")
@@ -189,15 +245,15 @@ def _raise_failed(doing, answer):
 # --- how a move goes -----------------------------------------------------------------------------
 
 
-class _MoveFailed(HostFaultError):
+class MoveFailed(HostFaultError):
     """A move that was begun, and didn't end as it should."""
 
 
-class StartFailed(_MoveFailed):
+class StartFailed(MoveFailed):
     """The move's target has had its turn, and has failed. A stop that fails elsewhere says nothing of it."""
 
     def __init__(
-        self, text: str, reason: str = "", failed_at: float = 0, advice: "str | None" = None
+        self, text: str, reason: str = "", failed_at: float = 0, advice: str | None = None
     ) -> None:
         super().__init__(text, advice)
         self.reason, self.time = reason or str(self), failed_at or time.time()
@@ -212,7 +268,7 @@ def _cleared_afterwards(resource, nodes):
         try:
             _clear_each(resource, nodes)
         except CommandExecutionError as another:
-            kind = type(error) if isinstance(error, _MoveFailed) else HostFaultError
+            kind = type(error) if isinstance(error, MoveFailed) else HostFaultError
             raise kind(
                 f"{error}; the move's location constraint couldn't be removed either: {another}",
                 advice=f"run crm_resource --clear --resource {resource}",
@@ -248,14 +304,13 @@ class _StartLimit:
 
 
 def _wait_for_start(resource, node, timeout, watch, failed_before):
-    limit, rests = _StartLimit(resource, [node], timeout), 0
-    while not _has_come_up(resource, node, seen := crm.status()):
+    limit, rests = _StartLimit(resource, [node], timeout), polling.Streak()
+
+    def find_obstacle(seen):
         failures = _failed_since(failed_before, seen)
-        for each in failures:
-            if each["resource"] == resource:
-                _raise_what_no_waiting_ends(resource, node, each, seen["resources"][resource])
-        rests = rests + 1 if crm.settled() else 0
-        if rests > _PATIENCE:
+        if final := _find_final_failure(resource, node, failures, seen):
+            return final
+        if rests.count_looks(crm.settled()) > _PATIENCE:
             others = [f"{each['resource']} ({_failure_line(each)})" for each in failures]
             why = f", because these resources failed: {', '.join(others)}" if others else ""
             line = (
@@ -263,25 +318,71 @@ def _wait_for_start(resource, node, timeout, watch, failed_before):
                 f"{_is_where(resource, seen)}"
             )
             for each in (each for each in failures if each["node"] == node):
-                raise StartFailed(line, f"{each['resource']}: {crm_mon.failure(each)}")
-            raise _MoveFailed(line)
+                return StartFailed(line, f"{each['resource']}: {crm_mon.failure(each)}")
+            return MoveFailed(line)
         if limit.is_over(seen):
             line = (
                 f"{__grains__['id']}: {resource} didn't start on {node} within {timeout} s; "
                 f"{_is_where(resource, seen)}"
             )
             if seen["resources"][resource]["nodes"] == [node]:
-                raise StartFailed(line, f"the start didn't finish within {timeout} s")
-            raise _MoveFailed(line)
-        _pause(watch)
+                return StartFailed(line, f"the start didn't finish within {timeout} s")
+            return MoveFailed(line)
+        return None
+
+    waited = _follow(lambda seen: _has_come_up(resource, node, seen), find_obstacle, watch)
+    if not waited:
+        raise waited.obstacle
 
 
 def _wait_for_more(until):
     try:
         if until:
             until()
+    except MoveFailed:
+        raise
     except CommandExecutionError as error:
+        crm.without_cluster()  # a host that leaves its cluster says nothing about a start there
         raise StartFailed(str(error)) from None
+
+
+class Stay:
+    """Of a resource that has started on a node, for who waits there for more than that start."""
+
+    def __init__(self, resource: str, node: str) -> None:
+        self._resource, self._node = resource, node
+        self._failed_before: list[dict] | None = None
+        self._rests, self._next_look = polling.Streak(), 0.0
+
+    def find_end(self) -> CommandExecutionError | None:
+        """Why Pacemaker has given the node up, if it has. A restart in place is no end."""
+        if time.monotonic() < self._next_look:
+            return None
+        try:
+            seen = crm.status()
+        except CommandExecutionError as error:
+            return None if crm.running() else error
+        finally:
+            self._next_look = time.monotonic() + 1
+        resource, node = self._resource, self._node
+        if self._failed_before is None:
+            self._failed_before = seen["failures"]
+        failures = _failed_since(self._failed_before, seen)
+        if final := _find_final_failure(resource, node, failures, seen):
+            return final
+        nodes = seen["resources"][resource]["nodes"]
+        is_left_stopped = self._rests.count_looks(not nodes and crm.settled()) > _PATIENCE
+        if node in nodes or not (nodes or is_left_stopped):
+            return None
+        line = (
+            f"{__grains__['id']}: {resource} started on {node}, but Pacemaker has stopped it there"
+        )
+        for each in (each for each in failures if each["node"] == node):
+            return StartFailed(
+                f"{line}, because {each['resource']} failed ({_failure_line(each)})",
+                f"{each['resource']}: {crm_mon.failure(each)}",
+            )
+        return MoveFailed(line)
 
 
 def _has_come_up(resource, node, seen):
@@ -304,37 +405,51 @@ def _failed_since(before, seen):
     return [each for each in seen["failures"] if each not in before]
 
 
-def _raise_what_no_waiting_ends(resource, node, failure, found):
+def _find_final_failure(resource, node, failures, seen):
+    """The error of the first failure that no waiting ends."""
+    found = seen["resources"][resource]
+    errors = (
+        _judge(resource, node, each, found) for each in failures if each["resource"] == resource
+    )
+    return next(filter(None, errors), None)
+
+
+def _judge(resource, node, failure, found):
     if failure["task"] == "stop" and not found["blocked"]:
-        return  # the node is fenced
+        return None  # the node is fenced
     if (failure["task"], failure["node"]) == ("stop", node):
-        raise StartFailed(  # whatever started there, has to be ended there, and not where it was
+        return StartFailed(  # whatever started there, has to be ended there, and not where it was
             f"{__grains__['id']}: {resource} failed to start on {node}, and then failed to stop there: "
             f"{failure['reason']}",
             f"it failed to start, and then failed to stop ({failure['reason']})",
             advice=crm_mon.how_to_mend(failure),
         )
     if failure["task"] == "stop":
-        raise CommandExecutionError(
+        return CommandExecutionError(
             f"{__grains__['id']}: {resource} failed to stop on {failure['node']}: {failure['reason']}; "
             f"the resource is now blocked. Kill its processes on that node, see {crm_mon.logs(resource)} "
             f"for the cause, then run crm_resource --cleanup --resource {resource}"
         )
     if (failure["task"], failure["node"]) == ("start", node):
-        raise StartFailed(
+        return StartFailed(
             f"{__grains__['id']}: {resource} failed to start on {node}: {failure['reason']}",
             f"its start failed ({failure['reason']})",
             advice=crm_mon.how_to_mend(failure),
         )
+    return None
 
 
-def _pause(watch):
-    end = time.monotonic() + 1
-    for _ in range(10):
-        watch()
-        time.sleep(0.1)
-        if time.monotonic() > end:  # a slow page mustn't keep the next look at the cluster waiting
-            return
+def _follow(is_reached, find_obstacle, watch):
+    """Looks at the cluster each second, and calls ``watch`` ten times in between. A slow page mustn't keep
+    the next look waiting. The time limit is among the obstacles, since it depends on what is seen."""
+
+    def pause():
+        polling.until(watch, 0.85, 0.1, is_reached=lambda _: False)
+        return 0.1
+
+    return polling.until(
+        crm.status, math.inf, pause, is_reached=is_reached, find_obstacle=find_obstacle
+    )
 
 
 def _taken_back(resource, before, timeout, watch, brought):
@@ -348,12 +463,11 @@ def _taken_back(resource, before, timeout, watch, brought):
     refused, held = "", []
     try:
         with _cleared_afterwards(resource, held):
-            # Pacemaker refuses to move it to where it is, or is about to be
             if len(before) == 1 and crm.status()["resources"][resource]["nodes"] != before:
                 try:
                     begin_move(resource, before[0])
                     held.append(before[0])
-                except CommandExecutionError as error:  # it may be on its way since
+                except CommandExecutionError as error:  # it may come back by itself
                     refused = f" ({error})"
             came = _is_back(resource, before, timeout, watch, brought)
     except CommandExecutionError as error:
@@ -382,10 +496,9 @@ def _is_back(resource, before, timeout, watch, brought):
 
 def _comes_to_be(is_so, limit, watch=lambda: None):
     """Whether something is seen in time, and before the cluster has nothing left to do."""
-    rests = 0
-    while not is_so(seen := crm.status()):
-        rests = rests + 1 if crm.settled() else 0
-        if rests > _PATIENCE or limit.is_over(seen):
-            return False
-        _pause(watch)
-    return True
+    rests = polling.Streak()
+
+    def is_in_vain(seen):
+        return rests.count_looks(crm.settled()) > _PATIENCE or limit.is_over(seen)
+
+    return _follow(is_so, is_in_vain, watch).is_reached
