@@ -20,7 +20,6 @@ from _cmha.host.dunders import __grains__, __opts__, __salt__
 from _cmha.host.pacemaker import cib_disk
 from _cmha.host.system import start_guard
 from _cmha.questions.table import DOOR
-from _cmha.util.host_facts import SentFinding
 
 shows_key = conf.shows_key
 
@@ -63,7 +62,7 @@ def list_mount_conditions(cmha: dict[str, Any]) -> list[str]:
     ]
 
 
-def list_unfenced(node: str) -> list[SentFinding]:
+def list_unfenced(node: str) -> list[dict[str, Any]]:
     return host_findings.to_json(crm_forecast.unfenced(node))
 
 
