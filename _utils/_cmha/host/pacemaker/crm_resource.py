@@ -134,9 +134,10 @@ def wait(timeout=600, with_devices=True):
     )
     answer = waited.seen
     if waited.obstacle:
-        raise CommandExecutionError(
+        raise HostFaultError(
             f"{__grains__['id']}: Pacemaker can't continue, because the fencing of "
-            f"{' and '.join(waited.obstacle)} has failed; see salt-run cmha.status"
+            f"{' and '.join(waited.obstacle)} has failed",
+            "see salt-run cmha.status",
         )
     if crm_commands.is_unknown(answer):
         # before Pacemaker 1.1.13
