@@ -93,6 +93,11 @@ COPIED = {
         "SHOW standard_conforming_strings",
         "off",
     ),
+    "but for a setting that has frozen it for the move": (
+        "ALTER DATABASE scm SET default_transaction_read_only = on",
+        "SHOW default_transaction_read_only",
+        "off",
+    ),
     "a setting that is a list": (
         "ALTER DATABASE scm SET search_path = 'an audit', public",
         "SHOW search_path",

@@ -32,7 +32,8 @@ _POSTGRESQL_TABLES = """
     WHERE relkind IN ('r', 'p') AND nspname <> 'information_schema' AND nspname !~ '^pg_'
     AND c.oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e')"""
 # A statement for each setting of the database, and for each that the user has in it. With FROM CURRENT,
-# the server itself quotes a value that is a list.
+# the server itself quotes a value that is a list. A database that was frozen for the move isn't meant to
+# stay read-only.
 _POSTGRESQL_SETTINGS = """
     SELECT DISTINCT ON (setrole, name) format(
         'SELECT set_config(%L, %L, true); ALTER %s DATABASE %I SET %I FROM CURRENT;',
@@ -42,7 +43,7 @@ _POSTGRESQL_SETTINGS = """
         FROM (SELECT *, unnest(setconfig) AS setting FROM pg_db_role_setting) AS listed) AS named
     WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
     AND setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = session_user))
-    AND (setdatabase <> 0 OR setrole <> 0)
+    AND (setdatabase <> 0 OR setrole <> 0) AND name <> 'default_transaction_read_only'
     ORDER BY setrole, name, setdatabase DESC"""
 # The path of the whole server, which no statement above brings along
 _POSTGRESQL_COMMON_PATH = """
