@@ -70,7 +70,9 @@ def _run(*command: str) -> str:
     path = shutil.which(command[0], path=f"{os.environ.get('PATH', os.defpath)}:/usr/sbin:/sbin")
     if not path:
         return ""
-    done = programs.run([path, *command[1:]], _TOOL_SECONDS)
+    # the job may end before this thread does
+    limited = programs.with_limit([path, *command[1:]], _TOOL_SECONDS)
+    done = programs.run(limited, 2 * _TOOL_SECONDS)
     done.check_returncode()
     return done.stdout
 
