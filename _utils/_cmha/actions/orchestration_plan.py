@@ -27,6 +27,7 @@ def for_template(opts: Opts, typed: tuple[Any, Any, Any], alone: bool, synced: b
     with gate.opened() as opened:
         _, is_current = opened.read_served(opts)
         if is_current or synced:
+            opened.note_master_synced(opts)
             return _with_states(opts, typed, alone)
     code_digest.forget(opts["extension_modules"])
     return None
@@ -36,7 +37,7 @@ def _with_states(opts: Opts, typed: tuple[Any, Any, Any], alone: bool) -> Plan:
     run, only = orchestration_notes.begin(opts), None
     try:
         only, pair, pace = lookup.meant(opts, *typed)
-        plan = _plan(opts, only, pair, pace, alone=alone, synced=True)
+        plan = _plan(opts, only, pair, pace, alone=alone)
     except ValueError as error:
         plan = _refusal(Finding("bad-argument", ERROR, str(error)))
     except BaseException as error:  # Salt would make a text of it, and the orchestration go on

@@ -44,7 +44,7 @@ _FEW_PAIRS = threading.Semaphore(8)
 _AT_ONCE = 0.1
 
 
-def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=False, synced=False):
+def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=False):
     """
     Find sites, and see whether they can be worked on.
 
@@ -58,8 +58,6 @@ def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=Fa
         Only sites where nobody else is at work. Whoever asks has those that can be worked on for itself then.
     deep
         See, too, whether there is anything to do.
-    synced
-        This master has just synced its own modules. Otherwise it does, where they aren't its file server's.
 
     Returns a ``Preflighted``.
     """
@@ -88,7 +86,7 @@ def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=Fa
             for site in models
         }
         at_devices = found.models + (_others(opts, chosen, found.models) if only else [])
-        if models and not synced:
+        if models:
             _sync_master(opts)
         seen = look(opts, chosen, found.pillars, at_devices, deep, len(found.models) > 1)
         for name, each_one in seen.items():
@@ -196,9 +194,10 @@ def _others(opts, chosen, meant):
 def _sync_master(opts):
     with gate.opened() as opened:
         _, is_current = opened.read_served(opts)
-    if not is_current:
-        for kind in cmha_code.OF_MASTER:
-            salt_internals.sync_master(opts, kind)
+        if not is_current:
+            for kind in cmha_code.OF_MASTER:
+                salt_internals.sync_master(opts, kind)
+            opened.note_master_synced(opts)
 
 
 def lost(opts, models, answers):

@@ -144,7 +144,7 @@ class Master:
     def ask_once(self, hosts, function, *arguments, **options):
         """As ``ask``; what a host that is busy with other states says is its answer."""
         gate = cmha_gate.current.get()
-        if gate is None:
+        if gate is None or (function in QUESTIONS and QUESTIONS[function].is_search):
             return self._ask_any_release(hosts, function, arguments, options)
         waiting = gate.list_waiting(hosts)
         if not waiting or not (function in QUESTIONS or function == "state.apply"):
@@ -159,7 +159,9 @@ class Master:
         return {host: answers[host] for host in hosts}
 
     def _ask_at_gate(self, gate, hosts, question, arguments, options):
-        code, _ = gate.read_served(self.opts)
+        served, is_current = gate.read_served(self.opts)
+        # a master that isn't synced itself may not understand the served modules: a host that answers stays
+        code = served if is_current else None
         answers = self._ask(hosts, question, arguments, {**options, "code": code})
         there = [host for host in hosts if _can_take_modules(answers[host])]
         differing = [host for host in there if _lacks_modules(answers[host])]

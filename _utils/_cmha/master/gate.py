@@ -36,6 +36,10 @@ class Gate:
                 self._served[saltenv] = fileserver.code({**opts, "saltenv": saltenv})
             return self._served[saltenv]
 
+    def note_master_synced(self, opts: dict[str, Any]) -> None:
+        served, _ = self.read_served(opts)
+        self._served[opts.get("saltenv") or "base"] = served, True
+
 
 current: contextvars.ContextVar[Gate | None] = contextvars.ContextVar("gate", default=None)
 

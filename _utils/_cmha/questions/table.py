@@ -22,7 +22,8 @@ class Question(NamedTuple):
     ``function`` answers it, by its path below ``_cmha.host``. ``answer`` is the shape that the master
     demands, if any. A question with ``longest`` only looks: it may be asked again, and the master waits so
     many seconds for it. One that ``has_environment`` gets the master's ``saltenv`` and ``pillarenv``. An
-    answer that ``is_configuration`` goes into pillar, and is kept to the last character.
+    answer that ``is_configuration`` goes into pillar, and is kept to the last character. One that
+    ``is_search`` also goes to hosts that the command doesn't concern, and so syncs none.
     """
 
     function: str
@@ -30,6 +31,7 @@ class Question(NamedTuple):
     longest: int | None = None
     has_environment: bool = False
     is_configuration: bool = False
+    is_search: bool = False
 
 
 _FLAG = (bool, None)
@@ -133,7 +135,9 @@ QUESTIONS = {
     "cmha_highstate.course": Question("answers.cmha_highstate.course"),
     "cmha_highstate.for_orchestration": Question("answers.cmha_highstate.for_orchestration"),
     "cmha_host.code": Question("door.digest_code", str, longest=90),
-    "cmha_host.digest": Question("answers.cmha_host.digest", longest=300, has_environment=True),
+    "cmha_host.digest": Question(
+        "answers.cmha_host.digest", longest=300, has_environment=True, is_search=True
+    ),
     "cmha_host.fitness": Question(
         "answers.cmha_host.fitness", shape_of(host_facts.Fitness), longest=300, has_environment=True
     ),

@@ -142,3 +142,17 @@ def test_only_what_changes_nothing_has_a_time_limit(master, hosts, monkeypatch):
     master.ask(["h1"], "state.apply", test=True)
     compared, synced, tested = 90, 300, 300
     assert limits == [compared, synced, compared, tested]
+
+
+def test_the_search_for_a_site_syncs_no_host(master, hosts):
+    hosts.code = {"h1": "another", "h2": LAST_RELEASE}
+    master.need(BOTH, "cmha_host.digest")
+    assert hosts.synced_from == []
+
+
+def test_a_master_that_is_not_synced_leaves_hosts_alone_that_answer_it(master, hosts, monkeypatch):
+    """As after the file server has got another release."""
+    monkeypatch.setattr("_cmha.master.fileserver.code", lambda opts: ("the next", False))
+    hosts.code["h2"] = LAST_RELEASE
+    master.need(BOTH, "cmha_host.fitness")
+    assert [job for job in hosts.jobs if job[0] == "sync"] == [("sync", "h2")]
