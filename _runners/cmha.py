@@ -477,7 +477,8 @@ def recover(  # noqa: PLR0917
     if isinstance(is_off, bool) or isinstance(use, bool):
         text = "is_off and use take the name of a node, as in is_off=cms2; nothing was done"
         return _bad_argument("recover", text)
-    if confirm and (null := cmha_typed.typed_null(__opts__, "recover", ("site", "pair"))):
+    null = confirm and cmha_typed.typed_null(__opts__, "recover", ("site", "pair"))
+    if null:
         return _refused("recover", null)
     words = {"is_off": cmha_typed.split(is_off), "use": cmha_typed.split(use)}
     return dispatch.run_recovery(
@@ -619,7 +620,8 @@ def _on_site(opts, function, action, site, **options):
     if site is None:
         usage = f"salt-run cmha.{function} PAIR, or site=SITE for all pairs of a site"
         return _bad_argument(function, f"pair is missing: {usage}; nothing was done")
-    if null := cmha_typed.typed_null(__opts__, function, ("pair",)):
+    null = cmha_typed.typed_null(__opts__, function, ("pair",))
+    if null:
         return _refused(function, null)
     return dispatch.run_on_site(opts, function, action, site, **options)
 

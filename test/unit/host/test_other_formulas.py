@@ -112,7 +112,7 @@ def test_a_host_that_only_tests(host, dunder, test, severities):
 )
 def test_beacons_that_do_not_run(host, there, beacons, is_stopped):
     there.says["beacons.list"] = beacons
-    assert ("beacon-stopped" in [each["code"] for each in host.health()["findings"]]) is is_stopped
+    assert ("beacon-stopped" in [each["code"] for each in host.health()["drift"]]) is is_stopped
 
 
 @pytest.mark.parametrize(
