@@ -9,6 +9,7 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.host.answers import crm_forecast
 from _cmha.host.system import cmha_bounded
+from _cmha.util.findings import WARNING, Finding, lines
 
 OPERATION = (
     '<lrm_rsc_op id="cm_last_0" operation_key="cm_{0}_0" operation="{0}" crm_feature_set="3.16.1" '
@@ -487,11 +488,11 @@ def topology(*levels):
 )
 def test_what_a_topology_lacks(load_file, levels, why):
     lacking = load_file("host/answers/crm_forecast.py")._lacking
-    said = lacking("cms1", levels, {"fd"}, {"ping"})
+    said = lines(lacking("cms1", levels, {"fd"}, {"ping"}))
     assert [line.partition(": ")[2].partition(";")[0] for line in said] == why
 
 
-WORKS, FAILS = None, "wrong password"
+WORKS, FAILS = None, Finding("cannot-fence", WARNING, "wrong password")
 DEVICES = "".join(
     f'<primitive id="{name}" class="stonith" type="fence_x"/>' for name in ("fd", "fe")
 )
@@ -530,7 +531,7 @@ def unfenced(load_file):
         )
         devices = DEVICES.replace("fence_x", agent)
         text = (xml or cib()).replace("<resources>", f"<resources>{devices}")
-        return module._unfenced("cms1", text, ["cms2"])
+        return lines(module._unfenced("cms1", text, ["cms2"]))
 
     return found
 
@@ -564,7 +565,7 @@ def test_an_agent_that_only_helps_another_one_fences_nobody(unfenced):
 
 
 def test_a_device_that_pacemaker_would_give_up_fences_nobody(unfenced):
-    (line,) = unfenced([WORKS], slow="SBD waits 90 s")
+    (line,) = unfenced([WORKS], slow=Finding("sbd-unfit", WARNING, "SBD waits 90 s"))
     assert line == "no responding fence device can fence cms1: fd: SBD waits 90 s"
 
 
@@ -584,7 +585,7 @@ def test_sbd_without_a_disk_ends_the_host_that_is_left(load_file, two_node):
             "util.versions.is_before": lambda one, other: True,
         },
     )
-    why = module._unfenced("cms1", "", ["cms2"])
+    why = lines(module._unfenced("cms1", "", ["cms2"]))
     assert [line.partition(":")[0] for line in why] == ["SBD runs without a disk"] * two_node
 
 
@@ -641,13 +642,14 @@ def test_an_older_pacemaker_does_not_wait_for_a_slow_watchdog(load_file, pure, v
     for seconds, told in ((72, late), (71, False)):
         said = watchdog.format("stonith-watchdog-timeout", seconds)
         xml = CIB.replace("</cluster_property_set>", f"{said}</cluster_property_set>")
-        why = module._unfenced("cms1", xml, ["cms2"])
+        why = lines(module._unfenced("cms1", xml, ["cms2"]))
         assert [line.partition(" before")[0] for line in why] == ["fencing times out"] * told
 
 
 def test_a_cluster_without_fencing_fences_nobody(cib_file, salt_modules):
     cib_file.path.write_text(cib())
-    assert salt_modules["crm_forecast.unfenced"]("cms1") == ["fencing is off (stonith-enabled)"]
+    (fault,) = salt_modules["crm_forecast.unfenced"]("cms1")
+    assert (fault["code"], fault["text"]) == ("cannot-fence", "fencing is off (stonith-enabled)")
 
 
 def test_a_level_needs_all_of_its_devices_to_answer(unfenced):
@@ -857,14 +859,13 @@ def test_what_does_not_wait_for_fencing_runs_twice_until_then(
 def test_a_node_that_only_the_configuration_knows_has_to_be_fenced_first(load_file, monkeypatch):
     module = load_file("host/answers/crm_forecast.py")
     monkeypatch.setattr(module, "_is_up", lambda node: not node["unclean"])
-    monkeypatch.setattr(
-        module, "_unfenced", lambda name, *_, **__: [f"nobody fences {name}"] * (name == "old")
-    )
+    unfenced = Finding("cannot-fence", WARNING, "nobody fences old")
+    monkeypatch.setattr(module, "_unfenced", lambda name, *_, **__: [unfenced] * (name == "old"))
     nodes = {
         name: {"id": str(number), "unclean": name == "old", "remote": False}
         for number, name in enumerate(("cms1", "cms2", "old"), 1)
     }
-    assert module._not_fenced("cms1", nodes, "", ["cms2", "old"]) == [
+    assert lines(module._not_fenced("cms1", nodes, "", ["cms2", "old"])) == [
         "nobody fences old; if old is no longer a node, run crm_node --force --remove 3"
     ]
     nodes["old"]["unclean"] = False
@@ -890,7 +891,7 @@ def test_a_fencer_that_takes_its_time_is_waited_for(load_file):
         },
         grains={"id": "cms2"},
     )
-    (line,) = module._unfenced("cms1", cib(), ["cms2"])
+    (line,) = lines(module._unfenced("cms1", cib(), ["cms2"]))
     assert line.startswith("no running fence device can fence cms1")
     assert asked == [None, module._FOR_A_DEVICE]
 
