@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from _cmha.checks import api, roles
+from _cmha.checks import api, roles, service_state
 from _cmha.util import polling
 from _cmha.util.findings import ERROR, Finding
 from _cmha.util.host_facts import ApiAnswer
@@ -33,15 +33,18 @@ def wait(action: Any, before: Mapping[str, Any], node: str, lines: list[str]) ->
     if not first:
         return []
     if first["fault"]:
-        lines += [api.fault_line(host, first)] if before["service"]["nodes"] == [node] else []
+        lines += (
+            [api.fault_line(host, first)] if service_state.of_report(before).active == node else []
+        )
         return []
     began = time.monotonic()
 
     def look() -> _Look:
         service = action.health()["service"]
         answer, waited = service.get("api"), time.monotonic() - began
-        if service["nodes"] not in ([], [node]):  # the answer would be about the other host
-            text = f"{action.resource} has left that host for {' and '.join(service['nodes'])}"
+        listed = service_state.read(service).listed
+        if listed not in ((), (node,)):  # the answer would be about the other host
+            text = f"{action.resource} has left that host for {' and '.join(listed)}"
             return _Look(None, [Finding("service-misplaced", ERROR, text, host=host)])
         if not answer or (answer["fault"] and not answer.get("may_pass")):
             return _Look(answer, [])

@@ -15,7 +15,7 @@ from typing import Any
 from _cmha.actions import agents
 from _cmha.actions import pair as pairs
 from _cmha.checks import clients as checks
-from _cmha.checks import status_service
+from _cmha.checks import service_state, status_service
 from _cmha.cloudera import client_check
 from _cmha.cloudera.client_check import Address
 from _cmha.master.client import Interrupted, Master
@@ -66,7 +66,7 @@ def seen(
                 raise
             return faults[site, pair["pair"]]
         if not checks.is_served(met):
-            blocked[site, pair["pair"]] = _blocked(pair, report["service"]["nodes"][0])
+            blocked[site, pair["pair"]] = _blocked(pair, service_state.of_report(report).listed[0])
         return met
 
     again = [key for key in faults if not checks.is_served(faults[key])]
@@ -134,7 +134,7 @@ def find_unserved(action: pairs.Pair, report: Report) -> list[Finding]:
     if not action.pair.get("clients") or not checks.is_worth_asking(report):
         return []
     faults = _ask(action, action.pair, report["silent"], _possible_lag(action.pair, report))
-    (node,) = report["service"]["nodes"]
+    (node,) = service_state.of_report(report).listed
     if checks.is_served(faults):
         return []
     return [checks.find_unserved(action.pair, node, faults, _blocked(action.pair, node))]

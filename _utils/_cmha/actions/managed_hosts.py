@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from _cmha.checks import managed_hosts as checks
+from _cmha.checks import service_state
 from _cmha.cloudera import api_inventory
 from _cmha.cloudera.api_inventory import Inventory
 from _cmha.master.client import HostError, Interrupted, Master
@@ -235,8 +236,8 @@ class Watch:
 
 
 def _list_serving(report: Report) -> list[str]:
-    service = report["service"]
-    return [node for node in service["seen"] if service["answers"].get(node) is not False]
+    service = service_state.of_report(report)
+    return [node for node in service.seen if node not in service.mute]
 
 
 def _until_next_look(waited: float, interval: int) -> float:

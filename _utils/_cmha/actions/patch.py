@@ -23,7 +23,7 @@ from _cmha.actions import (
     rejoin,
 )
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
-from _cmha.checks import host_state, next_start, patch_plan, status_fencing
+from _cmha.checks import host_state, next_start, patch_plan, service_state, status_fencing
 from _cmha.master import caller, own_host, progress
 from _cmha.master.client import HostError, environment, is_silent
 from _cmha.reports import patch_runs
@@ -649,8 +649,8 @@ class _Patch(Stepwise):
             raise self._lost(host, "has gone down")
 
     def _need_peer_serving(self, host: str) -> None:
-        service, peer = self.health()["service"], self.peer_of(self.name_of[host])
-        if service["seen"] != [peer] or service["answers"].get(peer) is False:
+        service, peer = service_state.of_report(self.health()), self.peer_of(self.name_of[host])
+        if service.seen != (peer,) or peer in service.mute:
             raise self._lost(
                 self.host_of[peer],
                 f"has no working service, so {host} isn't rebooted",

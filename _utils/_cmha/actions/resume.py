@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Any
 
@@ -73,7 +73,7 @@ class Resume(PlannedWork):
             self._refuse_what_no_step_cures(report)
             if self._needs_vote(report, peer := self.peer_of(self.name_of[host])):
                 report = _foresee_return(report, peer)
-            holders = [*service_state.read(report["service"]).nodes, self.name_of[host]]
+            holders = [*service_state.of_report(report).nodes, self.name_of[host]]
             choice = self._choose_host(report, holders[0])
             self._refuse(self._obstacles(report, host, [], choice=choice))
 
@@ -141,13 +141,13 @@ class Resume(PlannedWork):
     ) -> Choice | None:
         """``None`` where a service runs that needs no watching. An upgrade begins on the holder, which a
         package may have started already."""
-        service = report["service"]
-        if service["seen"]:
-            has_failed = service_state.read(service).phase is Phase.FIRST_START_FAILED
+        service = service_state.of_report(report)
+        if service.seen:
+            has_failed = service.phase is Phase.FIRST_START_FAILED
             is_first = (
                 is_new_server or has_failed or (change.stop and self.pair["role"] == "server")
             )
-            return Choice(service["seen"][0]) if is_first else None
+            return Choice(service.seen[0]) if is_first else None
         if is_new_server and not _is_off(report, change.holder):
             return Choice(change.holder)
         if is_new_server:
@@ -163,7 +163,7 @@ class Resume(PlannedWork):
         if "stopped_by_hand" in report["service"]:
             return self._end_stop_by_hand()
         codes = {each.code for each in report["findings"]}
-        is_starting = service_state.read(report["service"]).phase is Phase.STARTING
+        is_starting = service_state.of_report(report).phase is Phase.STARTING
         if not (self.with_site and (is_starting or "service-in-transition" in codes)):
             if self.with_site and report["health"] == "bad":  # as after a resume that has failed
                 self.more["is_bad"] = True
@@ -214,7 +214,11 @@ class Resume(PlannedWork):
 
     def _choose_host(self, report: Report, holder: str) -> Choice | None:
         """``None`` while the service runs."""
-        return None if report["service"]["seen"] else resume_host.choose(self.pair, report, holder)
+        return (
+            None
+            if service_state.of_report(report).seen
+            else resume_host.choose(self.pair, report, holder)
+        )
 
     def _list_what_is_left(self) -> list[str]:
         """After a resume of this pair alone."""
@@ -248,7 +252,7 @@ class Resume(PlannedWork):
         node = self.peer_of(self.name_of[host])
         if not report["paused"] or report["nodes"][node] != "stopped":
             return report
-        if new_server and new_server.holder == node and not report["service"]["seen"]:
+        if new_server and new_server.holder == node and not service_state.of_report(report).seen:
             reason = "the first start is due there"
         elif self._would_fence(host, node):
             reason = "would otherwise be fenced"
@@ -303,18 +307,18 @@ class Resume(PlannedWork):
         self, report: Report, host: str, change: package_change.Change, choice: Choice
     ) -> bool:
         """Returns ``False`` where the start has to be left to Pacemaker."""
-        service, node = report["service"], choice.node
+        service, node = service_state.of_report(report), choice.node
         is_new_server = change.is_new_version and self.pair["role"] == "server"
         if not self._can_start_first(report, change, node):
             self._refuse(self._obstacles(report, host, [], choice=choice))
             if is_new_server:
-                self._refuse([] if service["seen"] else [self._find_holder_outside(node)])
+                self._refuse([] if service.seen else [self._find_holder_outside(node)])
             self._leave_first_start_to_pacemaker(report, host, is_new_server)
             return False
         starter = self.host_of[node]
         holder = starter if choice.why else self.host_of[change.holder]
         self._refuse(self._obstacles(report, host, [], starter, holder, choice=choice))
-        if service["answers"].get(node) and package_change.has_changed_since_start(
+        if node in service.answering and package_change.has_changed_since_start(
             self.pair, report, node
         ):
             text = (
@@ -327,25 +331,25 @@ class Resume(PlannedWork):
             self.steps += self.warn_of(
                 Finding("first-start-due", WARNING, text, advice, starter, separator=". ")
             )
-        if not service["seen"]:
+        if not service.seen:
             self._warn_of_start(report, node)
         if self.confirm and is_new_server:
             self._attempt(partial(self.master.need, [host], "cmha_pause.note_change", node))
-        if not service["seen"]:
+        if not service.seen:
             self._stop_what_is_unseen(report)
             self._clear_the_way(report, host, choice)
             if self.confirm and self.force:
                 self._attempt(partial(self.force_next_start, report, node))
         self._start_and_wait(report, choice, change)
-        self._has_started = not service["seen"]
+        self._has_started = not service.seen
         self._tell_pacemaker(host, f"where {self.resource} runs")
         return True
 
     def _can_start_first(self, report: Report, change: package_change.Change, node: str) -> bool:
         """Beside a holder that may be on, only Pacemaker starts, which fences it first."""
         state, holder = report["nodes"][node], change.holder
-        if report["service"]["seen"]:
-            return len(report["service"]["seen"]) == 1 and bool(crm_mon.is_in(state))
+        if service_state.of_report(report).seen:
+            return len(service_state.of_report(report).seen) == 1 and bool(crm_mon.is_in(state))
         may_be_on = report["nodes"][holder] == "silent" and not _is_off(report, holder)
         is_ready = state == "online" or (change.is_new_version and crm_mon.is_in(state))
         return bool(is_ready) and not may_be_on
@@ -353,7 +357,7 @@ class Resume(PlannedWork):
     def _clear_the_way(self, report: Report, host: str, choice: Choice) -> None:
         """The start guard refuses while Pacemaker lists the service on the peer."""
         peer = self.peer_of(choice.node)
-        if peer in report["service"]["nodes"]:
+        if peer in service_state.of_report(report).listed:
             self._tell_pacemaker(host, f"that {self.resource} is stopped")
         if (
             self.confirm
@@ -370,11 +374,11 @@ class Resume(PlannedWork):
         self, report: Report, host: str, is_new_server: bool
     ) -> None:
         """The mark of the pause is the only sign that the new version is meant, and it is about to go."""
-        if self.confirm and not report["service"]["seen"]:
+        if self.confirm and not service_state.of_report(report).seen:
             self._attempt(partial(self.force_next_start, report, self.name_of[host]))
         if not is_new_server:
             return
-        if not report["service"]["seen"]:
+        if not service_state.of_report(report).seen:
             text = f"Pacemaker makes the first start of the new {self.resource}, outside the pause"
             self.steps += self.warn_of(Finding("first-start-at-risk", WARNING, text))
         installed = [each.get("cloudera", {}) for each in report["hosts"].values()]
@@ -396,10 +400,10 @@ class Resume(PlannedWork):
         self, report: Report, choice: Choice, change: package_change.Change
     ) -> None:
         """Not even ``force`` hands a server to Pacemaker that may still be starting."""
-        service, node = report["service"], choice.node
+        service, node = service_state.of_report(report), choice.node
         there, first = [self.host_of[node]], FirstStart(self, node, change.stop)
         try:
-            if not service["seen"]:
+            if not service.seen:
                 what, why = (
                     f"{self.resource} on {node}",
                     f", because {choice.why}" if choice.why else "",
@@ -408,7 +412,7 @@ class Resume(PlannedWork):
                 line += f". It starts there{why}" if why else ""
                 with self._telling_choice_at_error(choice):
                     self.do(line, f"started {what}, still in the pause{why}", there, first.start)
-            if self.pair["role"] == "server" and not service["answers"].get(node):
+            if self.pair["role"] == "server" and node not in service.answering:
                 version = f" {change.now}" if change.now and change.is_new_version else ""
                 what = f"the first start of {self.resource}{version} on {node}"
                 line = f"wait for {what}"
@@ -465,21 +469,21 @@ class Resume(PlannedWork):
     def _end_pause(
         self, report: Report, host: str, is_upgraded: bool, choice: Choice | None
     ) -> str | None:
-        service, effects = report["service"], self._foresee(host)
+        service, effects = service_state.of_report(report), self._foresee(host)
         obstacles = self._obstacles(report, host, effects, choice=choice)
         # so far it has run nowhere, and a move loses nothing
         if self._has_started and not is_upgraded:
             obstacles = [each for each in obstacles if each.code != "resume-would-interrupt"]
         self._refuse(obstacles)
         self.managed.before = known_pause.load_hosts(*self.memory)
-        if obstacles or not all(crm_mon.is_in(report["nodes"][node]) for node in service["seen"]):
+        if obstacles or not all(crm_mon.is_in(report["nodes"][node]) for node in service.seen):
             self.steps += self.warn_of(*self.managed.look_before_stop(report))
         with self.watching(report) as proven:
             self._stop_what_is_unseen(report)
             self._tell_where_it_is(report, host)
             mode = _name_mode(report)
             self._ending = line = (
-                f"end {mode}: {self._what_follows(service['seen'], effects, obstacles)}"
+                f"end {mode}: {self._what_follows(service.seen, effects, obstacles)}"
             )
             self._ended = f"ended {mode}"
             self.do(line, self._ended, [host], partial(self._end, host))
@@ -508,7 +512,7 @@ class Resume(PlannedWork):
             raise
 
     def _may_wait_for_fencing(self, report: Report) -> bool:
-        nodes = report["service"]["nodes"]
+        nodes = service_state.of_report(report).listed
         return any(
             report["nodes"].get(each) == "silent" and not _is_off(report, each) for each in nodes
         )
@@ -521,7 +525,7 @@ class Resume(PlannedWork):
     def _tell_where(self, report: Report, choice: Choice | None) -> None:
         """``report`` is the look after the start."""
         self.note_state(report)
-        nodes = service_state.read(report["service"]).nodes
+        nodes = service_state.of_report(report).nodes
         if not choice or len(nodes) != 1:
             return
         started = f"Pacemaker started {self.resource} on {nodes[0]}"
@@ -540,34 +544,36 @@ class Resume(PlannedWork):
 
     def _stop_what_is_unseen(self, report: Report) -> None:
         """What Pacemaker can't see, it would start a second time."""
-        service = report["service"]
-        for node in (*service["seen"], *service.get("left", ())):
+        service = service_state.of_report(report)
+        for node in service.occupied:
             stop, there = partial(stop_service, self, [self.host_of[node]]), [self.host_of[node]]
             if not crm_mon.is_in(report["nodes"][node]):
                 what = f"{self.resource} on {node}, outside the cluster"
                 self.do(f"stop {what}", f"stopped {what}", there, stop)
-            elif node not in service["seen"]:
+            elif node not in service.seen:
                 what = f"any remaining processes of {self.resource} on {node}"
                 self.do(f"stop {what}", f"stopped {what}", there, partial(self._attempt, stop))
 
     def _tell_where_it_is(self, report: Report, host: str) -> None:
         """Else Pacemaker's first monitor would fail, which counts against the host."""
-        service = report["service"]
-        if not service["seen"] or service["seen"] != service["nodes"]:
+        service = service_state.of_report(report)
+        if not service.seen or service.seen != service.listed:
             self.do(*self._name_probe(report), [host], partial(self._probe, report, host))
 
     def _name_probe(self, report: Report) -> tuple[str, str]:
         """The step, and its past tense."""
         what = f"that {self.resource} is stopped"
-        if report["service"]["seen"]:
+        if service_state.of_report(report).seen:
             what = f"where {self.resource} runs"
         return f"tell Pacemaker {what}", f"told Pacemaker {what}"
 
     def _probe(self, report: Report, host: str) -> None:
         if self._attempt(partial(self.master.need, [host], "cmha_pause.probe", self.resource)):
             return
-        for node in report["service"]["seen"]:
-            if node not in report["service"]["nodes"] and crm_mon.is_in(report["nodes"][node]):
+        for node in service_state.of_report(report).seen:
+            if node not in service_state.of_report(report).listed and crm_mon.is_in(
+                report["nodes"][node]
+            ):
                 stop_service(self, [self.host_of[node]])
                 what = f"{self.resource} on {node}, where Pacemaker doesn't see it"
                 self.note_done(f"stop {what}", f"stopped {what}")
@@ -603,17 +609,17 @@ class Resume(PlannedWork):
         found += pause_checks.find_obstacles_to_resume(
             self.place, report, *first_start, passed_over=passed_over
         )
-        if choice and self._change and not report["service"]["seen"]:
+        if choice and self._change and not service_state.of_report(report).seen:
             starter = self.host_of[choice.node]
             found += work_in_pause.find_unmeant(report, starter, self._change.differed)
         if self.is_server_due:
             found = [each for each in found if each.code not in _WHILE_SERVER_IS_DOWN]
         # a scheduler that fails names no effects either
-        if host in report["unsure"] and report["service"]["seen"]:
+        if host in report["unsure"] and service_state.of_report(report).seen:
             text = f"it is unknown whether {self.resource} would keep running: {report['unsure'][host]}"
             found.append(Finding("forecast-failed", ERROR, text, host=host))
         ends = [each for each in crm_simulate.disruptive(effects) if each["what"] == self.resource]
-        if ends and report["service"]["seen"]:
+        if ends and service_state.of_report(report).seen:
             why = f" {ends[0]['why']}" if ends[0].get("why") else ""
             found.append(
                 Finding(
@@ -628,7 +634,7 @@ class Resume(PlannedWork):
 
     def _what_follows(
         self,
-        seen: list[str],
+        seen: Sequence[str],
         effects: list[dict[str, str]],
         obstacles: list[Finding],
         is_due: bool = False,
@@ -646,7 +652,7 @@ class Resume(PlannedWork):
         return f"{own}. Also: {', '.join(others)}" if others else own
 
     def _verify(self, proven: Any, host: str, is_upgraded: bool, choice: Choice | None) -> None:
-        before = proven.report["service"]["seen"]
+        before = service_state.of_report(proven.report).seen
         try:
             node = self.wait_for_service(proven, host)
             # a person or a package may have started the service that the pause has stopped
@@ -661,7 +667,7 @@ class Resume(PlannedWork):
             )
         except HostError as error:
             raise error.retold(f"the pause has ended, but {error}") from None
-        if before and [node] != before and not self.force and not self._has_started:
+        if before and (node,) != before and not self.force and not self._has_started:
             text = f"the pause has ended, and {self.resource} has moved from {before[0]} to {node}"
             raise HostError.of(
                 Finding("service-misplaced", ERROR, text, "see salt-run cmha.status")
@@ -711,7 +717,7 @@ def _foresee_return(report: Report, node: str) -> Report:
 
 def _is_off(report: Report, node: str) -> bool:
     """Of a pair that is paused."""
-    is_checked = node not in service_state.read(report["service"]).unchecked
+    is_checked = node not in service_state.of_report(report).unchecked
     return bool(report["paused"]) and report["nodes"][node] == "silent" and is_checked
 
 
