@@ -222,13 +222,19 @@ def _of_gap(
     gap: Gap, everyone: list[Absence], is_duplicate: bool, served: float
 ) -> Iterator[Happening]:
     absence = None if is_duplicate else _absence_in(gap, everyone)
-    is_unseen = not absence or absence.lost is None or gap.downs != [gap.own_down]
-    if gap.downs and is_unseen and not gap.has_stopped:
+    if gap.downs and not _has_seen_end(gap, absence) and not gap.has_stopped:
         yield from _of_unseen_end(gap, absence, everyone, served)
     elif absence and absence.is_in_pause and not gap.has_stopped:
         yield from _of_end_in_pause(gap, absence)
     else:
         yield from _of_end(gap, absence, is_duplicate, served)
+
+
+def _has_seen_end(gap: Gap, absence: Absence | None) -> bool:
+    """Of a host that was down. A peer that starts its cluster alone says so too, however it has lost it."""
+    if not absence or absence.lost is None:
+        return False
+    return all(absence.lasts_until(each.time) for each in gap.downs if each.teller != each.node)
 
 
 def _of_unseen_end(

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from _cmha.reports import holds
+from _cmha.reports.absences import SAME_TIME_SECONDS
 from _cmha.reports.records import SKEW_SECONDS, Action, Alert
 
 
@@ -96,15 +97,19 @@ def _find_resumption(pause: Action, actions: Sequence[Action]) -> float:
 
 def _find_next_start(alerts: Sequence[Alert], since: float) -> float:
     """By Pacemaker; or in a pause, where a probe or the host's watch tells of it."""
-    starts = (
-        each.time
-        for each in alerts
-        if each.is_of_operation("start")
-        or each.is_found_running
-        or each.kind == "back"
-        or (each.kind, each.task) == ("hold", "start")
-    )
-    return next((each for each in starts if each >= since), math.inf)
+    start = next((each for each in alerts if each.time >= since and _shows_start(each)), None)
+    if not start:
+        return math.inf
+    # if the host crashed soon after that probe, the service's last sign of life is the earlier one
+    earliest = max(since, start.time - SAME_TIME_SECONDS) if start.is_found_running else math.inf
+    downs = (each for each in alerts if each.kind == "down" and each.time > earliest)
+    return min([start.time, *(it.time for it in downs if it.teller == it.node == start.node)])
+
+
+def _shows_start(alert: Alert) -> bool:
+    is_by_hand = (alert.kind, alert.task) == ("hold", "start")
+    is_seen = alert.is_found_running or alert.kind == "back"
+    return alert.is_of_operation("start") or is_by_hand or is_seen
 
 
 def _of_pauses(alerts: Sequence[Alert], actions: Sequence[Action]) -> Iterator[Standstill]:

@@ -134,6 +134,11 @@ def test_a_crash_that_the_peer_has_seen_is_not_that_of_both_hosts(later):
     assert found[0]["cause"].startswith("cms1 was lost")
 
 
+def test_nor_is_it_if_the_peer_then_starts_its_cluster_anew():
+    found = told([], [lost(100, "cms1"), down(400, "cms1"), start(450, "cms2")])
+    assert short(found) == [("failover", "cms1", "cms2", 350)]
+
+
 def test_nor_is_a_crash_beside_a_host_that_was_out():
     (_, outage) = told([lost(50, "cms2"), down(500, "cms1")])
     assert outage["cause"] == "cms1 went down while cms2 was out of its cluster"
@@ -206,6 +211,12 @@ def test_a_crash_right_after_a_first_start_is_one_failover():
     cms2 = [lost(712, "cms1"), start(720, "cms2")]
     found = told(cms1, cms2, [PAUSES["a stopping pause"], RESUME])
     assert short(list_faults(found)) == [("failover", "cms1", "cms2", 8)]
+
+
+def test_a_power_failure_right_after_a_first_start_is_an_outage():
+    cms1 = [down(696, "cms1"), probe(700, "cms1")]
+    found = told(cms1, [start(1000, "cms2")], [PAUSES["a stopping pause"], RESUME])
+    assert short(list_faults(found)) == [("outage", "cms1", "cms2", 304)]
 
 
 def test_a_pause_outlasts_a_resume_that_has_failed():
