@@ -72,7 +72,8 @@ class Absence:
         if self.lost is None or self.fenced == self.since:
             return end
         if self.fenced is not None and not (self.lost_peer or self.is_in_pause):
-            return f"{loss} and {self._describe_how_it_ended()}"
+            how = f"lost and {self._describe_word()}" if self.declared_by else "lost and fenced"
+            return f"{self.node} was {how}"
         if not self.is_unclean or (self.lost_peer and self.awaits_person):
             return loss
         return f"{loss}, and {end}"
@@ -87,13 +88,13 @@ class Absence:
 
     def _describe_end(self) -> str:
         if self.fenced is not None:
-            return f"{self.node} was {self._describe_how_it_ended()}"
+            return f"{self.node} was {self._describe_word() if self.declared_by else 'fenced'}"
         if self.awaits_person:
             return f"Pacemaker waited for a person to declare {self.node} off"
         return f"fencing {self.node} failed"
 
-    def _describe_how_it_ended(self) -> str:
-        return f"declared off by {self.declared_by}" if self.declared_by else "fenced"
+    def _describe_word(self) -> str:
+        return f"declared off by {self.declared_by}"
 
     def lasts_until(self, time: float) -> bool:
         return self.back is None or self.back >= time
