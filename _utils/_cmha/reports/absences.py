@@ -72,8 +72,9 @@ class Absence:
         if self.lost is None or self.fenced == self.since:
             return end
         if self.fenced is not None and not (self.lost_peer or self.is_in_pause):
-            how = f"lost and {self._describe_word()}" if self.declared_by else "lost and fenced"
-            return f"{self.node} was {how}"
+            if self.declared_by:
+                return f"{self.node} was lost and {self._describe_word()}"
+            return f"{self.node} was lost and fenced"
         if not self.is_unclean or (self.lost_peer and self.awaits_person):
             return loss
         return f"{loss}, and {end}"
