@@ -3,6 +3,7 @@
 import contextlib
 import importlib.util
 import inspect
+import multiprocessing
 from pathlib import Path
 
 import pytest
@@ -20,6 +21,8 @@ def pytest_configure():
     # Salt holds back what is logged until a daemon's logging is set up. No test is one, and at the end
     # there would be no stream left to print all that to.
     salt._logging.shutdown_temp_handler()
+    # as Salt's own programs have it; from 3.14 on, Python's default is another
+    multiprocessing.set_start_method("fork", force=True)
 
 
 @pytest.fixture(scope="session")

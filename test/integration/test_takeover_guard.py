@@ -8,15 +8,16 @@ from pillars import SITE
 
 pytestmark = pytest.mark.usefixtures("no_programs")
 
-# Stands for a corosync.conf of somebody else's, which a test can't put into /etc
-REFUSES = '\n\ndef refusal(cmha):\n    return "pillar is silent"\n'
+
+@pytest.fixture(autouse=True)
+def _refuses(monkeypatch):
+    """Stands for a corosync.conf of somebody else's, which a test can't put into /etc."""
+    monkeypatch.setattr("_cmha.host.answers.cmha_takeover.refusal", lambda cmha: "pillar is silent")
 
 
 @pytest.fixture(scope="module")
 def minion(tmp_path_factory):
     formula = served.copy_to(tmp_path_factory.mktemp("file_root"))
-    with (formula / "_utils/_cmha/host/answers/cmha_takeover.py").open("a") as module:
-        module.write(REFUSES)
     root = tmp_path_factory.mktemp("minion")
     config = root / "minion"
     config.write_text(

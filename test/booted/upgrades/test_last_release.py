@@ -22,7 +22,8 @@ def lab(ready):
 
 
 def has_todays_modules(lab):
-    return {host: bool(said) for host, said in lab.salt(CMS, "sys.doc", "cmha_host.ask").items()}
+    functions = lab.salt(CMS, "sys.list_functions", "cmha_host")
+    return {host: "cmha_host.ask" in names for host, names in functions.items()}
 
 
 def it_heals(lab):

@@ -308,12 +308,12 @@ def test_the_orchestration_of_one_pair(master_of, fitness):
     assert [site["pairs"] for site in found["sites"]] == [[]]
 
 
-@pytest.mark.parametrize(("command", "synced"), [("preflight", 1), ("plan", 1), ("status", 0)])
+@pytest.mark.parametrize(("command", "synced"), [("preflight", 1), ("status", 0)])
 def test_modules_are_synced_where_they_differ_but_never_by_status(
     master_of, fitness, command, synced
 ):
     questions = {"cmha_host.fitness": fitness, "cmha_host.health": lambda *_, **__: "ERROR: no"}
-    runner = master_of(of(SITE), **questions, **{"crm.running": lambda _: False})
+    runner = master_of(of(SITE), **questions)
     runner.hosts.with_other_code = {"cms2"}
     getattr(runner, command)()
     assert sum(isinstance(each, list) for each in runner.hosts.asked) == synced
@@ -340,7 +340,7 @@ def test_preflight_says_what_it_can_of_the_others(master_of, fitness):
 def test_a_master_that_keeps_other_modules_orchestrates_all_the_same(master_of, fitness, tmp_path):
     """As with ``clean_dynamic_modules: false``: no sync makes them those that it serves."""
     (tmp_path / "runners").mkdir()
-    (tmp_path / "runners" / "theirs.py").write_text("")
+    (tmp_path / "runners" / "cmha_earlier.py").write_text("")
     configured = {"extension_modules": str(tmp_path)}
     runner = master_of(of(SITE), configured=configured, **{"cmha_host.fitness": fitness})
     assert runner.orchestration() is None

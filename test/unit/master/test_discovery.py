@@ -525,7 +525,7 @@ def test_all_goes_to_the_environment_that_is_meant(  # noqa: PLR0917
         asked.append(environment)
         return "ERROR: enough"
 
-    asked, newer = [], tmp_path / "_utils" / "cib.py"
+    asked, newer = [], tmp_path / "_utils" / "cmha_newer.py"
     newer.parent.mkdir()
     newer.write_text("another")
     runner = master_of(

@@ -70,6 +70,7 @@ def test_a_file_that_is_listed_and_gone(served, opts, roots):
 
 
 def test_whether_a_master_has_what_it_serves(served, opts, roots, tmp_path):
+    (roots / "_utils/cmha_a.py").write_text("A = 1")
     (roots / "_runners").mkdir()
     (roots / "_runners/cmha.py").write_text("")
     opts = {**opts, "saltenv": "prod", "extension_modules": str(tmp_path / "extmods")}

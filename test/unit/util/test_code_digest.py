@@ -109,7 +109,7 @@ def test_the_library_is_in_the_digest(code, synced, tmp_path, file):
     for path in (on_host, served):
         path.parent.mkdir(parents=True)
         path.write_text("old")
-    at_master = code.digest([str(served), str(synced / "utils/a.py")])
+    at_master = code.digest([str(served), str(synced / "utils/cmha_a.py")])
     assert code.synced(str(synced), ("utils",)) == at_master
     on_host.write_text("new")
     assert code.synced(str(synced), ("utils",)) != at_master
