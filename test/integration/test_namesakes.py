@@ -17,7 +17,7 @@ PATH = os.environ["PATH"]
 THEIRS = "the user's"
 # What a user may well call a module
 SHORT_NAMES = {
-    "modules": ("corosync", "daemons", "fencing", "maintenance", "page", "qdevice", "qnetd"),
+    "modules": ("corosync", "maintenance", "pause", "roles"),
     "states": (
         "corosync", "daemons", "fencing", "maintenance", "minion_beacon", "packet_filter", "qdevice",
         "resource_agent", "sbd",

@@ -6,8 +6,10 @@ import itertools
 import pytest
 from pillars import ALL, IPMI, PASSWORD, SITE
 
+from _cmha.checks import host_findings
 from _cmha.master import client
 from _cmha.pillar import corosync_settings
+from _cmha.util.host_fault import HostFaultError
 
 SERVER = "pairs:cms:pacemaker:primitives:cloudera-scm-server"
 FENCING = {**IPMI, "nodes": {node: {"ip": f"198.51.100.{n}"} for n, node in enumerate(ALL, 1)}}
@@ -118,7 +120,8 @@ def test_what_only_a_host_finds_reaches_the_master_line_by_line(site_model):
     pair = site_model(site_with({"corosync:totem": totem}))["pairs"][0]
     with pytest.raises(ValueError) as error:
         corosync_settings.for_version(pair, 2)
-    found = client._complaint("cms1", "cmha_host.fitness", f"ERROR: {error.value}").findings
+    fault = HostFaultError.of([each.to_finding() for each in error.value.mistakes])
+    found = client._complaint("cms1", "cmha_host.fitness", host_findings.to_failure(fault)).findings
     assert [each.line.split(": ")[1].rpartition(":")[2] for each in found] == list(totem)
 
 
