@@ -8,6 +8,7 @@ commit it.
 import copy
 import glob
 import os
+import re
 from functools import cache
 from pathlib import Path
 
@@ -295,10 +296,11 @@ def test_a_rebuild_gets_what_the_original_gets(minion, formula_yaml, platform):
 
 
 def test_no_state_file_asks_what_the_table_knows():
-    masters_python = "opts.get('grains', {}).get('pythonversion'"  # which is no fact of a platform
+    # Salt's Python is no fact of a platform
+    of_python = re.compile(r"'grains', \{\}\)\.get\('pythonversion'|grains\.get pythonexecutable")
     for path in FORMULA.glob("cmha/**/*"):
         if path.is_file() and path.name != "platforms.yaml":
-            assert "grains" not in path.read_text().replace(masters_python, "")
+            assert "grains" not in of_python.sub("", path.read_text())
 
 
 @pytest.mark.parametrize("platform", PLATFORMS)

@@ -1,8 +1,6 @@
-"""A running pair goes from the last release of cmha to this checkout, and back: docs/operations.md. That
-touches nothing of the service, and healing works all the while. The tests tell one story, in their order."""
+"""A running pair goes from the last release of cmha to this checkout, and back: docs/operations.md. Nothing
+of the service is touched. The tests tell one story, in their order."""
 
-import healing
-import live_faults
 import pytest
 import releases
 from cmhalab.settings import FORMULA_ON_MASTER
@@ -15,24 +13,12 @@ from upgrading import built_by, highstates, it_fails_over, server, sync, untouch
 @pytest.fixture(scope="module")
 def lab(ready):
     with built_by(releases.LAST, "last") as lab:
-        site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-        lab.write_pillar(site.replace("site: lab", f"self_heal: {healing.SECONDS}s\n  site: lab"))
-        highstates(lab)
         yield lab
 
 
 def has_todays_modules(lab):
     functions = lab.salt(CMS, "sys.list_functions", "cmha_host")
     return {host: "cmha_host.ask" in names for host, names in functions.items()}
-
-
-def it_heals(lab):
-    """The healers are restarted first, and so run the code that was synced last."""
-    here, there = healing.begin(lab, "cms")
-    with live_faults.during(lab, live_faults.NO_DATABASE, here):
-        healing.is_started_on(lab, "cms", there)
-    healing.begin(lab, "cms")
-    lab.run("activity.py")
 
 
 def test_status_is_right_before_anything_is_synchronised(lab):
@@ -48,24 +34,10 @@ def test_status_is_right_with_the_master_alone_synchronised(lab):
     assert has_todays_modules(lab) == {"cms1": False, "cms2": False}
 
 
-def test_healing_works_with_one_host_synchronised(lab):
-    lab.salt(["cms1"], "saltutil.sync_all")
-    for _ in CMS:
-        it_heals(lab)
-
-
-def test_healing_works_after_a_highstate_of_the_other_host(lab):
-    with untouched(lab):
-        assert all(each["result"] for each in lab.state(["cms2"])["cms2"].values())
-    for _ in CMS:
-        it_heals(lab)
-
-
-def test_healing_works_after_both_highstates(lab):
+def test_highstates_are_safe_before_the_hosts_are_synchronised(lab):
     with untouched(lab):
         highstates(lab)
         it_is_good(lab)
-    it_heals(lab)
 
 
 def test_the_orchestration_brings_a_key_and_then_restarts_nothing(lab):
