@@ -4,8 +4,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.pacemaker import cib_disk
-
 
 def save():
     """
@@ -16,4 +14,6 @@ def save():
 
     CLI Example: ``salt cms1 cib_disk.save``
     """
+    from _cmha.host.pacemaker import cib_disk
+
     return cib_disk.save()

@@ -16,9 +16,6 @@ try:
 
     _cmha.refresh()
 
-    from _cmha.host.configuration import formula_map, one_server_map
-    from _cmha.host.system import cmha_bounded
-
     _LIBRARY_MISSING = None
 except ModuleNotFoundError as missing:
     _LIBRARY_MISSING = f"{missing}; run saltutil.sync_all to install cmha's library"
@@ -58,6 +55,8 @@ def mapped(saltenv=None):
 
     if _is_rendered_by_ssh():
         return {"error": _not_by_ssh(), "by_ssh": True}
+
+    from _cmha.host.system import cmha_bounded
 
     def made():
         with cmha_bounded.rendering():
@@ -110,6 +109,8 @@ def tables(saltenv=None, digest=None):
     CLI Example: ``salt '*' cmha.tables``
     """
     _refuse_ssh()
+    from _cmha.host.configuration import formula_map
+
     return formula_map.tables(saltenv, digest)
 
 
@@ -119,6 +120,8 @@ def one_server_program():
 
     CLI Example: ``salt-call --local cmha.one_server_program``
     """
+    from _cmha.host.configuration import one_server_map
+
     return one_server_map.list_program(__opts__["extension_modules"])
 
 
@@ -131,6 +134,8 @@ def one_server_site():
 
     CLI Example: ``salt cms1 cmha.one_server_site``
     """
+    from _cmha.host.configuration import one_server_map
+
     return one_server_map.describe_site(__pillar__.get("cmha"), __grains__["id"])
 
 
@@ -163,6 +168,8 @@ def mapping(defaults, platforms, pillar=None):
 
     CLI Example: ``salt '*' cmha.mapping "$(cat defaults.json)" "$(cat platforms.json)"``
     """
+    from _cmha.host.configuration import formula_map
+
     return formula_map.mapping(defaults, platforms, pillar)
 
 

@@ -4,8 +4,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.actions import cluster_stop
-from _cmha.host.corosync import cmha_corosync
 from _cmha.util import namesakes
 
 
@@ -27,6 +25,8 @@ def stop(force=False):
 
     CLI Example: ``salt cms1 cmha_corosync.stop``
     """
+    from _cmha.host.actions import cluster_stop
+
     return cluster_stop.stop(force)
 
 
@@ -40,4 +40,6 @@ def leave():
 
     CLI Example: ``salt cms1 cmha_corosync.leave``
     """
+    from _cmha.host.corosync import cmha_corosync
+
     return cmha_corosync.leave()

@@ -4,10 +4,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks import host_findings
-from _cmha.host import door
-from _cmha.util.host_fault import HostFaultError
-
 
 def ask(question, *arguments, **options):
     """
@@ -21,6 +17,10 @@ def ask(question, *arguments, **options):
 
     CLI Example: ``salt cms1 cmha_host.ask crm.started cloudera-scm-server``
     """
+    from _cmha.checks import host_findings
+    from _cmha.host import door
+    from _cmha.util.host_fault import HostFaultError
+
     own = {name: value for name, value in options.items() if not name.startswith("__pub_")}
     try:
         return door.answer(question, *arguments, **own)
@@ -51,4 +51,6 @@ def health(known=None, saltenv=None, pillarenv=None):
 
     CLI Example: ``salt cms1 cmha_host.health``
     """
+    from _cmha.host import door
+
     return door.answer("cmha_host.health", known, saltenv, pillarenv)

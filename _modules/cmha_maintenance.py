@@ -4,7 +4,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.actions import cmha_maintenance
 from _cmha.util import namesakes
 
 
@@ -20,4 +19,6 @@ def status():
 
     CLI Example: ``salt cms1 cmha_maintenance.status``
     """
+    from _cmha.host.actions import cmha_maintenance
+
     return cmha_maintenance.status()

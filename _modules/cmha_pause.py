@@ -6,8 +6,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.actions import cmha_pause
-
 
 def probe(resource: str) -> bool:
     """
@@ -21,4 +19,6 @@ def probe(resource: str) -> bool:
 
     CLI Example: ``salt cms1 cmha_pause.probe cloudera-scm-server``
     """
+    from _cmha.host.actions import cmha_pause
+
     return cmha_pause.probe(resource)

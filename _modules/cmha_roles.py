@@ -6,8 +6,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.cloudera import cmha_roles
-
 
 def forget() -> list[str]:
     """
@@ -17,4 +15,6 @@ def forget() -> list[str]:
 
     CLI Example: ``salt -L mgmt1,mgmt2 cmha_roles.forget``
     """
+    from _cmha.host.cloudera import cmha_roles
+
     return cmha_roles.forget()

@@ -5,8 +5,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.configuration import crm_change
-from _cmha.host.pacemaker import crm
 from _cmha.util import namesakes
 
 
@@ -25,6 +23,8 @@ def status(file=None):
 
     CLI Example: ``salt 'cms1*' crm.status``
     """
+    from _cmha.host.pacemaker import crm
+
     return crm.status(file)
 
 
@@ -63,6 +63,8 @@ def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
         salt 'cms1*' crm.plan
         salt 'cms1*' crm.plan '{rsc_defaults: {resource-stickiness: 100}}'
     """
+    from _cmha.host.configuration import crm_change
+
     return crm_change.plan(declared, absent, purge, serves, nodes)
 
 
@@ -102,6 +104,8 @@ def apply(declared=None, absent=None, purge=None, nodes=None, serves=None):
         salt 'cms1*' crm.apply
         salt 'cms1*' crm.apply '{rsc_defaults: {resource-stickiness: 100}}' nodes='[cms1, cms2]'
     """
+    from _cmha.host.configuration import crm_change
+
     return crm_change.apply(declared, absent, purge, nodes, serves)
 
 
@@ -117,4 +121,6 @@ def export(secrets=False):
 
     CLI Example: ``salt 'cms1*' crm.export --out=json``
     """
+    from _cmha.host.pacemaker import crm
+
     return crm.export(secrets)

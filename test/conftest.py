@@ -1,10 +1,12 @@
 """What every kind of test starts from: the formula's own files."""
 
+import builtins
 import contextlib
 import importlib.util
 import inspect
 import multiprocessing
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import salt._logging
@@ -70,6 +72,18 @@ class Played:
         return self._caller.__salt__[f"{self._name}.{name}"]
 
 
+def _import_played(caller):
+    """``__import__`` for a file whose functions import the host's side when they are called."""
+
+    def played(name, globals_=None, locals_=None, fromlist=(), level=0):
+        found = __import__(name, globals_, locals_, fromlist, level)
+        if not name.startswith("_cmha.host"):
+            return found
+        return SimpleNamespace(**{each: Played(getattr(found, each), caller) for each in fromlist})
+
+    return played
+
+
 def host_file(name):
     """The path of a module of the host's side, for ``load``."""
     (path,) = LIBRARY.glob(f"host/*/{name}.py")
@@ -119,6 +133,8 @@ def load(path, utils=None, **dunders):
     top = LIBRARY if path.startswith("host/") else FORMULA
     spec = importlib.util.spec_from_file_location(name, top / path)
     module = importlib.util.module_from_spec(spec)
+    if path.startswith("_modules/"):
+        module.__builtins__ = {**vars(builtins), "__import__": _import_played(module)}
     spec.loader.exec_module(module)
     for dunder, value in dunders.items():
         setattr(module, f"__{dunder}__", value)

@@ -58,7 +58,7 @@ def cmha(beside, load_file, formula):
             context={},
             opts={"cachedir": "/nowhere", "extension_modules": "/ext"},
         )
-        beside(module, "fencing_map", "formula_map")
+        module.formula_map = beside(module, "fencing_map", "formula_map")["formula_map"]
         return module
 
     return on
@@ -652,6 +652,6 @@ def test_tables_that_are_the_masters_are_not_fetched_again(cmha, tmp_path, kept,
 def test_salt_ssh_is_told_what_works_though_it_brings_no_library(load_file):
     opts = {"root_dir": "/var/tmp/salt/running_data"}
     door = load_file("_modules/cmha.py", opts=opts, pillar={}, grains={"id": "cms1"})
-    del door.formula_map
+    door.__builtins__["__import__"] = lambda *_: pytest.fail("there is no library to import")
     with pytest.raises(CommandExecutionError, match="only the whole state cmha can be applied"):
         door.tables()

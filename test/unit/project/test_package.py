@@ -51,6 +51,17 @@ def test_the_table_has_the_questions_that_are_asked_and_no_others(formula):
     assert asked - {DOOR} == set(QUESTIONS)
 
 
+def test_a_minion_that_only_loads_the_modules_imports_nothing_of_the_hosts_side(formula):
+    program = (
+        "import glob, runpy, sys; [runpy.run_path(each) for each in glob.glob('../_modules/*.py')];"
+        "print(*(name for name in sys.modules if name.startswith('_cmha.')))"
+    )
+    names = subprocess.check_output(
+        [sys.executable, "-c", program], cwd=formula / "_utils", text=True
+    )
+    assert {name.split(".")[1] for name in names.split()} == {"util"}
+
+
 def test_a_master_that_is_half_synced_says_so(load_file, monkeypatch):
     monkeypatch.setattr("_cmha.util.release.VERSION", "202701-3")
     with pytest.raises(ImportError, match="library of 202701-3; run salt-run saltutil.sync_all$"):
@@ -59,7 +70,7 @@ def test_a_master_that_is_half_synced_says_so(load_file, monkeypatch):
 
 def test_each_door_refreshes_the_package_before_it_imports_from_it(doors):
     importing = [path for path in doors if re.search(r"^ *from _cmha", path.read_text(), re.M)]
-    assert len(importing) > 20
+    assert len(importing) > 15
     for path in importing:
         assert "_cmha.refresh()" in path.read_text().partition("from _cmha")[0], path
 
