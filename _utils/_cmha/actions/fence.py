@@ -333,6 +333,7 @@ class _Fence(Drilling):
         if report["nodes"][name] == "stopped":
             self._refuse_if_unguarded(self.host_of[name], f"the cluster is stopped on {name}")
         if runs_here:
+            self.refuse_if_start_loses_data(report, _NOT_FENCED)
             survival = report["survival"].get(name, {})
             if survival.get("takes_over") != peer:
                 why = map(cmha_outlook.as_standby, survival.get("why") or report["findings"])

@@ -173,6 +173,8 @@ class _Leave(Pair):
     def _move(self, report, host, peer):
         self.clear_moves(report)
         try:
+            if self.force:
+                self.force_next_start(report, peer)
             return proof.move(self, report, peer)
         except HostError as error:
             raise error.retold(f"{host} stays in its cluster: {error}") from None

@@ -338,6 +338,8 @@ class Pair:
     def warn_of_next_start(self, report: dict, *nodes: str) -> list[str]:
         """Before each stop of the service. ``nodes``: where it is to start afterwards. See ``warn_of``."""
         doubts = self.list_doubts(report, *nodes)
+        if self.force:  # those have their line already
+            doubts = [each for each in doubts if Concern.NO_RESTART not in each.concerns]
         return self.warn_of(*self.managed.look_before_stop(report), *doubts)
 
     def list_doubts(self, report: dict, *nodes: str) -> list[Finding]:
@@ -465,11 +467,18 @@ class Pair:
             raise HostError.of(*doubts, *faults, lead=lead)
         for node in nodes:
             self.refuse_if_unfit(report, node, lead)
+        self.refuse_if_start_loses_data(report, lead)
         self.warn_of_next_start(report, *nodes)
 
     def refuse_if_unfit(self, report, target, lead):
         why = self._why_unfit_there(report, target)
+        if why and not self.force:  # the refusal offers force=True, which would override these too
+            why += next_start.why_no_restart(report)
         self.refuse_unless_forced(why, f"{lead}the service would not work on {target}: ")
+
+    def refuse_if_start_loses_data(self, report: dict, lead: str) -> None:
+        """Before each stop that a start follows. Only a pause leaves the time to copy the data."""
+        self.refuse_unless_forced(next_start.why_no_restart(report), lead)
 
     def _why_unfit_there(self, report, node):
         why = standby.why_not_started(report, self.host_of[node])

@@ -151,6 +151,7 @@ class _Patch(Stepwise):
             if host != out:
                 self._wait_for_roles(self.host_of[self.peer_of(self.name_of[host])], active)
             if self.name_of[host] == active:
+                self.refuse_if_start_loses_data(report, self._stays_on(active))
                 self._list_move(report, active, self.peer_of(active))
                 if self.confirm and (report["service"].get("api") or self.managed.is_on):
                     with self._numbered(self._name_move(active)):
@@ -222,6 +223,8 @@ class _Patch(Stepwise):
     def _refuse_beforehand(self, report: Report, due: list[str]) -> None:
         """What a later step would refuse, before the standby is touched."""
         self._need_good(report, "refused: ", self._getting_pacemaker(due))
+        if self.host_of[self.active_node(report)] in due:
+            self.refuse_if_start_loses_data(report, "refused: ")
         if self.confirm and len(due) > 1:
             self._do(leave.leave, due[-1])
         if self.confirm and due:

@@ -127,6 +127,7 @@ class Rejoin(Pair):
     def _check_move(self, report, name, peer, done):
         lead = f"refused, Pacemaker would move {self.resource} away from {peer}, and "
         self.refuse_if_unfit(report, name, lead)
+        self.refuse_if_start_loses_data(report, lead)
         if doubts := self.warn_of_next_start(report, name):
             done["notes"] = doubts
 

@@ -12,7 +12,7 @@ from _cmha.master import lookup
 from _cmha.pillar import site_list
 from _cmha.reports import history, incidents, patch_runs
 from _cmha.util import commands, refused_logins, release
-from _cmha.util.findings import UNKNOWN, WARNING, Concern, Finding, lines
+from _cmha.util.findings import UNKNOWN, WARNING, Finding, lines
 
 EXIT_CODES = {"good": 0, "poor": 1, "unknown": 2, "bad": 2}
 
@@ -94,10 +94,7 @@ def _tell_past(report: dict[str, Any], faults: list[dict[str, Any]]) -> dict[str
 
 def _may_fail_to_start(report: dict[str, Any], of_site: Iterable[dict[str, Any]]) -> bool:
     """Nobody should try a drill while the other pair is down."""
-    has_doubts = bool(
-        report.get("fitness") or next_start.select(report, Concern.START, Concern.NO_DRILL)
-    )
-    return has_doubts or any(each["health"] == "bad" for each in of_site)
+    return next_start.forbids_drill(report) or any(each["health"] == "bad" for each in of_site)
 
 
 def _of_agents(

@@ -35,7 +35,7 @@ class Stepwise(Pair):
         site: str,
         pair: dict[str, Any],
         confirm: bool,
-        force: bool = False,
+        force: bool | None = None,
     ):
         super().__init__(opts, site, pair, force)  # type: ignore[no-untyped-call]
         self.place, self.confirm = {**pair, "site": site}, confirm

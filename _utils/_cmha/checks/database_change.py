@@ -1,6 +1,7 @@
 """That the running server uses another database than its next start would get. Pure.
 
-It is no fault of a host: the next start would work. So it neither causes nor prevents a failover.
+It is no fault of a host: the next start would work. So it neither causes nor prevents a failover after a
+fault, but no command restarts or moves that server unless it is forced.
 """
 
 from __future__ import annotations
@@ -20,7 +21,6 @@ def find(
     pair: Pair, facts: Mapping[str, ClouderaFacts], is_built: bool = True
 ) -> Iterator[Finding]:
     """By ``db.properties``, which has changed since the server's start."""
-    stop = _tell_stop(pair, is_built)
     for host, each in facts.items():
         needs = each.get("needs")
         if change := needs.get("database_change") if needs else None:
@@ -30,18 +30,19 @@ def find(
                 "was copied"
             )
             advice = (
-                f"stop the server first ({stop}), copy the database again, and then start the server. "
-                f"Alternatively, restore {PROPERTIES} on both hosts. If the two names refer to the same "
-                "database, restart the server"
+                f"{_advise_on_copy(pair, is_built)}. Alternatively, restore {PROPERTIES} on both hosts. If "
+                f"the two names refer to the same database, {_advise_on_restart(pair, is_built)}"
             )
             finding = Finding("database-changed", WARNING, text, advice, host, subject=PROPERTIES)
-            yield finding.concerning(Concern.STOP, Concern.NO_DRILL)
+            yield finding.concerning(Concern.STOP, Concern.NO_RESTART)
 
 
 def warn_of_moved_name(
     pair: Pair, facts: Mapping[str, ClouderaFacts], is_built: bool = True
 ) -> Iterator[Finding]:
-    """By DNS. That is only a doubt, since one database may have addresses that come and go."""
+    """By DNS. That is only a doubt, since both addresses may be one database's. It refuses nothing where the
+    name is a pool, whose addresses come and go, or where the server has failed, as after its database's own
+    failover: a restart is the cure then."""
     for host, each in facts.items():
         needs = each.get("needs")
         moved = needs.get("moved_name") if needs and not needs.get("database_change") else None
@@ -53,16 +54,26 @@ def warn_of_moved_name(
             "start or failover loses every change since the copy was made"
         )
         advice = (
-            f"in that case, stop the server first ({_tell_stop(pair, is_built)}), copy the database again, "
-            "and then start the server. If both addresses belong to the same database, nothing is lost, and "
-            "the server's next restart ends this warning"
+            f"in that case, {_advise_on_copy(pair, is_built)}. If both addresses belong to the same "
+            f"database, nothing is lost; to end this warning, {_advise_on_restart(pair, is_built)}"
         )
         finding = Finding("database-name-moved", WARNING, text, advice, host, subject=moved["name"])
+        if moved.get("has_one_address") and each.get("answers") is not False:
+            finding = finding.concerning(Concern.NO_RESTART)
         yield finding.concerning(Concern.STOP)
 
 
-def _tell_stop(pair: Pair, is_built: bool) -> str:
-    """A pair that isn't built yet has no command for a stop."""
+def _advise_on_copy(pair: Pair, is_built: bool) -> str:
+    """A pair that isn't built yet has no commands of cmha's."""
+    stop, start = (f"systemctl {each} cloudera-scm-server" for each in ("stop", "start"))
     if is_built:
-        return f"{commands.on_pair('pause', pair)} stop=True confirm=True"
-    return "systemctl stop cloudera-scm-server"
+        stop = f"{commands.on_pair('pause', pair)} stop=True confirm=True"
+        start = f"{commands.on_pair('resume', pair)} confirm=True"
+    return f"stop the server first ({stop}), copy the database again, and then start the server ({start})"
+
+
+def _advise_on_restart(pair: Pair, is_built: bool) -> str:
+    command = "systemctl restart cloudera-scm-server"
+    if is_built:
+        command = f"{commands.on_pair('restart', pair)} force=True confirm=True"
+    return f"restart the server ({command})"

@@ -82,6 +82,17 @@ def why_no_drill(report: Report) -> list[Finding]:
     return [each.with_severity(ERROR) for each in found[:1]]  # the hosts have one database
 
 
+def why_no_restart(report: Report) -> list[Finding]:
+    """What the running service would lose by its next start, on either host."""
+    return [each.with_severity(ERROR) for each in select(report, Concern.NO_RESTART)]
+
+
+def forbids_drill(report: Report) -> bool:
+    """Whether nobody should be advised to try one."""
+    doubts = select(report, Concern.START, Concern.NO_DRILL, Concern.NO_RESTART)
+    return bool(report.get("fitness") or doubts)
+
+
 def find_crash_loops(report: Report) -> list[Finding]:
     """They make a pair poor, and refuse no start: only a start shows that their cause is gone."""
     return [

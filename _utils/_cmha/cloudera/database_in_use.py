@@ -98,6 +98,7 @@ def find_moved_name(host: HostFiles) -> MovedName | None:
         "name": " or ".join(names),
         "used": [_tell(each) for each in used],
         "named": [_tell(each) for each in sorted(now)],
+        "has_one_address": _has_one_address(named),
     }
 
 
@@ -188,7 +189,7 @@ def _list_others(
 
 
 def _has_one_address(named: Database) -> bool:
-    """Of each family, and always the same. Else a connection to another one proves no change of the file."""
+    """Of each family, and always the same. Else a connection to another one proves no change."""
     for name in database.places(named):
         addresses = {each for _ in range(_LOOKUPS) for each in tcp.resolve(name)}
         if len(addresses) > len(set(map(ip_addresses.family, addresses))):

@@ -17,7 +17,7 @@ from _cmha.screens.layout import Line
 from _cmha.screens.orchestrated_pair import OrchestratedPair
 from _cmha.screens.orchestration_run import Run
 from _cmha.util import commands, enumeration, state_returns
-from _cmha.util.findings import Concern, Finding
+from _cmha.util.findings import Finding
 
 States = Mapping[str, Mapping[str, Any]]  # as Salt returns them, by its own keys
 
@@ -155,9 +155,7 @@ def _advise(run: Run, pairs: Sequence[OrchestratedPair], has_failed: bool) -> st
 def _is_fit_for_drill(report: Mapping[str, Any] | None) -> bool:
     if not report or not status_fencing.is_good_or_manual(report):
         return False
-    return not report.get("fitness") and not next_start.select(
-        report, Concern.START, Concern.NO_DRILL
-    )
+    return not next_start.forbids_drill(report)
 
 
 def _is_repeated(warning: Finding, later: Sequence[Finding]) -> bool:

@@ -30,6 +30,7 @@ class Concern(Enum):
     SERVER_MOVE = auto()  # of the site's server, which is another pair's service
     FENCING = auto()
     NO_DRILL = auto()  # a drill is refused
+    NO_RESTART = auto()  # a stop with a start after it is refused, on whichever host
 
 
 @dataclass(frozen=True)

@@ -33,7 +33,10 @@ Mount = TypedDict(
     "Mount", {"device": str, "path": str, "address": Optional[str], "kind": Lately[str]}
 )
 DatabaseChange = TypedDict("DatabaseChange", {"used": str, "named": str})
-MovedName = TypedDict("MovedName", {"name": str, "used": list[str], "named": list[str]})
+MovedName = TypedDict(
+    "MovedName",
+    {"name": str, "used": list[str], "named": list[str], "has_one_address": Lately[bool]},
+)
 Disk = TypedDict("Disk", {"point": str, "device": str, "kind": str})
 Entry = TypedDict("Entry", {"inode": str, "changed": Time})
 Driver = TypedDict("Driver", {"path": str, "fault": Optional[str], "loads": Lately[bool]})

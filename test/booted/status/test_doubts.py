@@ -92,7 +92,7 @@ def test_no_drill_stops_the_server_behind_a_pgbouncer_without_its_database(lab):
             assert status(lab)[1]["fitness"] != {}
             code, codes, report = acted(lab, "failover", "cms", "drill=True")
             assert (code, "db.example.com:6432" in str(report["findings"])) == (1, True)
-            assert "database-changed" not in codes  # which would refuse too, but later
+            assert codes[0] != "database-changed"  # which refuses too, in the last place
 
 
 def test_no_drill_stops_the_server_while_the_name_servers_are_silent(lab):

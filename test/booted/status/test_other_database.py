@@ -34,7 +34,16 @@ def codes(report):
     return [each["code"] for each in report["findings"]]
 
 
-def test_a_server_that_still_uses_the_old_database_is_poor_and_each_stop_says_so(lab):
+def list_restarts(active):
+    return [
+        ("restart", "cms"),
+        ("failover", "cms"),
+        ("leave", active),
+        ("failover", "cms", "drill=True"),
+    ]
+
+
+def test_a_server_that_still_uses_the_old_database_is_poor_and_no_command_restarts_it(lab):
     here = active_node(lab)
     assert status(lab)[0] == 0
     with during(lab, naming(COPY), *CMS):
@@ -42,10 +51,11 @@ def test_a_server_that_still_uses_the_old_database_is_poor_and_each_stop_says_so
         assert (code, set(codes(report))) == (1, {"database-changed", "start-refused"})
         assert all(IN_USE in line and COPY in line for line in report["problems"])
         assert "database-changed" in codes(lab.runner("cmha.preflight")[1])
-        code, shown = lab.typed("cmha.restart", "cms")
+        code, shown = lab.typed("cmha.restart", "cms", "force=True")
         assert (code, COPY in shown) == (0, True)
-        for command in (("failover", "cms"), ("leave", here), ("failover", "cms", "drill=True")):
-            assert acted(lab, *command)[0] == 1
+        for command in list_restarts(here):
+            code, found, _ = acted(lab, *command)
+            assert (code, "database-changed" in found) == (1, True)
     assert (status(lab)[0], active_node(lab)) == (0, here)
 
 
@@ -62,7 +72,7 @@ def test_the_database_is_known_by_the_connections_of_a_server_that_cmha_has_neve
     assert any("192.0.2.2:5432" in line for line in report["problems"])
 
 
-def test_a_name_that_leads_to_the_copy_by_now_is_a_warning_before_each_stop(lab):
+def test_a_name_that_leads_to_the_copy_by_now_refuses_each_restart_but_no_pause(lab):
     new_hosts = f"echo {COPY} {IN_USE}; sed 's/ {IN_USE}//' /root/hosts"
     repointed = Fault(
         f"cp /etc/hosts /root/hosts; ({new_hosts}) >/etc/hosts", "cat /root/hosts >/etc/hosts"
@@ -71,9 +81,11 @@ def test_a_name_that_leads_to_the_copy_by_now_is_a_warning_before_each_stop(lab)
         code, report = status(lab)
         assert code == 0
         assert "database-name-moved" in codes(report["warnings"])
+        for command in list_restarts(active_node(lab)):
+            assert acted(lab, *command)[:2] == (1, ["database-name-moved"])
         for command in (
-            ("failover", "cms", "test=True"),
-            ("restart", "cms"),
+            ("failover", "cms", "force=True", "test=True"),
+            ("restart", "cms", "force=True"),
             ("pause", "cms", "stop=True"),
         ):
             code, shown = lab.typed(f"cmha.{command[0]}", *command[1:])

@@ -10,6 +10,7 @@ import pytest
 import status_reports
 from facts import NEEDS
 from masters import PAIR
+from wording import has_facts
 
 from _cmha.actions import clean, failover, fence, leave, patch, pause, restart
 from _cmha.actions import pair as pair_actions
@@ -90,6 +91,7 @@ STOPPED_ROLE = {
 }
 HEALS = {"runs": True, "line": None}
 MOVED = {"name": "db", "used": ["192.0.2.2:5432"], "named": ["192.0.2.3:5432"]}
+CHANGED = needs(database_change={"used": "a", "named": "b"})
 NO_ROLES = {"running": [], "last_seen": {}, "time": NOW}
 
 # By code: the pair's role; what the active host and the standby say; the plans that print it.
@@ -127,7 +129,7 @@ PROBLEMS = {
     "start-failed": ("server", {}, {"failed_start": FAILED}, MOVES - {"patch"}),
     "crash-loop": ("server", {}, {"life": {**LIFE, "deaths": 2, "died": NOW}}, MOVES - {"patch"}),
     "role-crash-loop": ("agent", {}, {"role_deaths": {"HOSTMONITOR": 2}}, MOVES - {"patch"}),
-    "database-changed": ("server", needs(database_change={"used": "a", "named": "b"}), {}, STOPS - {"patch"}),
+    "database-changed": ("server", CHANGED, {}, {"pause"}),
 }
 # fmt: on
 
@@ -143,7 +145,7 @@ def site(pair, master, tmp_path, load_file):
 
     class Site:
         def __init__(self, role, active, standby):
-            self.outline = {**PAIR, "role": role, "pinned": []}
+            self.opts, self.outline = opts, {**PAIR, "role": role, "pinned": []}
             more = {"h1": active, "h2": standby}
             pair.answers["cmha_host.health"] = lambda host, known: {
                 **pair.health(host, known),
@@ -271,6 +273,76 @@ def test_a_drill_is_refused_while_the_server_uses_another_database(site, actions
     options = {"drill": True} if action is failover.failover else {}
     done = action({}, "east", seen.outline, **options)
     assert ([each.code for each in done["findings"]], actions) == (["database-changed"], [])
+
+
+LOSSES = {
+    "database-changed": CHANGED,
+    "database-name-moved": needs(moved_name={**MOVED, "has_one_address": True}),
+}
+
+
+@pytest.mark.parametrize("code", LOSSES)
+@pytest.mark.parametrize("name", sorted(STOPS - {"pause"}))
+def test_no_command_starts_a_working_server_on_another_database(site, actions, name, code):
+    seen = site("server", LOSSES[code], {})
+    if name == "patch":
+        done = patch.patch(seen.opts, "east", seen.outline, patch.Options(confirm=True))
+    else:
+        action, options = COMMANDS[name]
+        done = action(seen.opts, "east", seen.outline, confirm=True, **options)
+    looks = ("cmha_patch.outcome", "cmha_patch.survey")
+    changes = [each for each in actions if not each.startswith(looks)]
+    assert ([each.code for each in done.get("findings", ())], changes) == ([code], [])
+    ways = "cmha.pause … stop=True … cmha.resume … cmha.restart … force=True"
+    assert has_facts(done["error"], ways)
+    assert ("add force=True" in done["error"]) == (name in ("failover", "leave", "restart"))
+
+
+@pytest.mark.parametrize("code", LOSSES)
+@pytest.mark.parametrize("name", ["failover", "leave", "restart"])
+def test_force_gets_past_another_database_and_says_so_once(site, name, code):
+    seen, (action, options) = site("server", LOSSES[code], {}), COMMANDS[name]
+    done = action(seen.opts, "east", seen.outline, confirm=False, force=True, **options)
+    (line,) = (each for each in done.get("overridden", done["steps"]) if "database" in each)
+    assert (done["error"], line.startswith("overridden by force=True")) == (None, True)
+
+
+@pytest.mark.parametrize("code", LOSSES)
+def test_a_pause_still_stops_the_server_and_the_standby_still_leaves(site, code):
+    seen = site("server", LOSSES[code], {})
+    assert leave.leave({}, "east", seen.outline, "h2")["error"] is None
+    assert fence.fence({}, "east", seen.outline, "h2", confirm=False)["error"] is None
+    assert has_facts(seen.plan("pause"), "warning: … loses every change")
+    assert "refused" not in seen.plan("pause")
+
+
+@pytest.mark.parametrize(
+    "said",
+    [
+        needs(moved_name={**MOVED, "has_one_address": False}),
+        {**LOSSES["database-name-moved"], "answers": False},
+    ],
+    ids=["a pool of addresses", "a server that has lost its database"],
+)
+def test_a_moved_name_that_a_healthy_database_may_have_refuses_no_restart(site, said):
+    done = restart.restart({}, "east", site("server", said, {}).outline, confirm=False)
+    assert done["error"] is None
+    assert [each.code for each in done["warnings"]["findings"]] == ["database-name-moved"]
+
+
+REFUSED_START = {"item": "database", "subject": "db", "text": "it differs", "is_refused": True}
+
+
+def test_the_refusal_of_an_unfit_standby_also_names_the_loss_that_force_would_cause(site):
+    seen = site("server", CHANGED, needs(differences=[REFUSED_START]))
+    done = failover.failover({}, "east", seen.outline)
+    assert [each.code for each in done["findings"]] == ["start-refused", "database-changed"]
+
+
+def test_a_forced_leave_gets_past_the_start_guard_too(site, actions):
+    seen = site("server", CHANGED, needs(differences=[REFUSED_START]))
+    done = leave.leave({}, "east", seen.outline, "h1", confirm=True, force=True)
+    assert (done["error"], actions[0]) == (None, "cmha_restart.force_next_start h2")
 
 
 def test_a_changed_file_is_not_also_told_as_a_moved_name(site):

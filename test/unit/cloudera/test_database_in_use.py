@@ -193,7 +193,12 @@ def test_the_advice_to_move_a_database_begins_with_the_stop():
 
 # --- a name that leads elsewhere by now ------------------------------------------------------------
 
-MOVED = {"name": "old", "used": ["192.0.2.2:5432"], "named": ["192.0.2.3:5432"]}
+MOVED = {
+    "name": "old",
+    "used": ["192.0.2.2:5432"],
+    "named": ["192.0.2.3:5432"],
+    "has_one_address": True,
+}
 
 
 @pytest.mark.parametrize("has_looked_before", [True, False])
@@ -270,6 +275,13 @@ def test_several_addresses_prove_no_change_of_a_file_that_was_never_noted(host, 
     host.start(seconds_ago=10)
     monkeypatch.setitem(NAMES, "old", ["192.0.2.3", "192.0.2.4"])
     assert (host.change(), host.moved()["used"]) == (None, MOVED["used"])
+
+
+@pytest.mark.parametrize(("other", "has_one"), [("192.0.2.4", False), ("2001:db8::3", True)])
+def test_a_moved_name_tells_whether_it_is_a_pool_of_addresses(host, monkeypatch, other, has_one):
+    serving(host)
+    monkeypatch.setitem(NAMES, "old", ["192.0.2.3", other])
+    assert host.moved()["has_one_address"] is has_one
 
 
 def test_a_changed_file_counts_though_the_old_name_was_reached(host):
