@@ -152,21 +152,13 @@ class _Pause(PlannedWork):
             state = service_state.of_report(report)
             where = {*state.listed, *state.occupied}
             faults += [why for each, why in report["silent"].items() if self.name_of[each] in where]
+            faults += pause_checks.find_upgrade_under_way(self.place, report)
         if faults:
             raise HostError.of(*faults, lead="refused: ")
 
     def _note_change(self, report: Report, host: str) -> None:
         """A repeated pause may begin a rollback, after which the versions are those of the mark again."""
-        if not find_change(self, report, host).is_new_version:
-            return
-        state = service_state.of_report(report)
-        if any(node in state.mute for node in state.seen):
-            text = (
-                f"this stops the first start of {self.resource}, which may be upgrading the "
-                "database; the database may then need a restore"
-            )
-            self.steps += self.warn_of(Finding("first-start-at-risk", WARNING, text))
-        if self.confirm:
+        if self.confirm and find_change(self, report, host).is_new_version:
             self.master.need([host], "cmha_pause.note_change")
 
     def _begin(self, report: Report, host: str, by: str, reason: str | None, stop: bool) -> None:

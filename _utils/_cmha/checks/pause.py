@@ -132,6 +132,26 @@ def list_way_back(site: str, version: str) -> list[str]:
     ]
 
 
+def find_upgrade_under_way(pair: Pair, report: Report) -> list[Finding]:
+    """What speaks against a stop. A first start that keeps failing is none: a rollback begins with its stop.
+    Only its log tells a long start from one that hangs, so a person ends that one on its host."""
+    state = service_state.of_report(report)
+    if not state.is_upgrading or not state.running:
+        return []
+    (node,) = (each for each in pair["nodes"] if each["name"] in state.running)
+    service = pair["service"]
+    text = (
+        f"the first start of {pair['resource']} on {node['name']} may be upgrading the database, and a stop "
+        "could leave that upgrade half done"
+    )
+    advice = (
+        f"wait for that start with {name_resume(pair)} confirm=True. If /var/log/{service}/ shows that it "
+        f"hangs, or if you will restore the database anyway, run systemctl stop {service} on {node['id']}, "
+        "and then repeat this command"
+    )
+    return [Finding("first-start-at-risk", ERROR, text, advice, node["id"])]
+
+
 def find_obstacles_to_resume(
     pair: Pair,
     report: Report,

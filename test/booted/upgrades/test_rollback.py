@@ -71,6 +71,15 @@ def test_a_restore_with_each_command_typed_twice(lab):
     assert_the_site_serves(lab, began)
 
 
+def interrupt_first_start(lab):
+    """A resume with Ctrl-C, as soon as the screen shows the wait."""
+    interrupted = f"""rm -f /root/screen; set -m; env --default-signal=INT {RESUME} >/root/screen 2>&1 &
+        until grep -q 'wait for the first start' /root/screen || ! kill -0 $!; do sleep 0.2; done
+        kill -INT -$!; wait $!; code=$?; cat /root/screen; exit $code"""
+    lab.write("master", "/root/interrupted", interrupted)
+    assert RESUME in typed(lab, "bash /root/interrupted", code=1)
+
+
 def test_an_upgrade_on_the_second_host_with_a_long_first_start_and_a_reboot_of_the_standby(lab):
     """Left to itself, Pacemaker would start the server on cms1."""
     assert acted(lab, "failover", "cms", "to=cms2")[0] == 0
@@ -83,15 +92,11 @@ def test_an_upgrade_on_the_second_host_with_a_long_first_start_and_a_reboot_of_t
     lab.run("reboot", "cms1")
     lab.wait_for_minions("cms1")
     boot = lab.on("cms1", "cat", BOOT_ID)
-    # Ctrl-C, as soon as the screen shows the wait
-    interrupted = f"""set -m; env --default-signal=INT {RESUME} >/root/screen 2>&1 &
-        until grep -q 'wait for the first start' /root/screen || ! kill -0 $!; do sleep 0.2; done
-        kill -INT -$!; wait $!; code=$?; cat /root/screen; exit $code"""
     with during(lab, setting("server", f"START_DELAY={4 * STARTED_SECONDS}"), "cms2"):
-        lab.write("master", "/root/interrupted", interrupted)
-        assert RESUME in typed(lab, "bash /root/interrupted", code=1)
+        interrupt_first_start(lab)
         first = show(lab, "cms2", "MainPID")
         assert (first != "0", list_paused(lab)) == (True, ["cms", "mgmt"])
+        assert "systemctl stop cloudera-scm-server on cms2" in typed(lab, PAUSE, code=1)
         set_schema(lab, NEW)
         shown = typed(lab, RESUME)
     assert "wait for the first start" in shown
@@ -138,6 +143,22 @@ def test_the_rollback_after_a_first_start_that_fails(lab):
     assert list_paused(lab) == ["cms", "mgmt"]
     pause(lab)
     restore(lab)
+    typed(lab, RESUME)
+    assert_the_site_serves(lab, began)
+
+
+def test_the_rollback_of_a_first_start_that_hangs(lab):
+    holder, began = active_node(lab), time.monotonic()
+    pause(lab)
+    back_up(lab)
+    install(lab, NEW)
+    with during(lab, setting("server", "START_DELAY=9999"), holder):
+        interrupt_first_start(lab)
+        assert f"systemctl stop cloudera-scm-server on {holder}" in typed(lab, PAUSE, code=1)
+        lab.on(holder, "systemctl", "stop", "cloudera-scm-server")
+        pause(lab)
+    restore(lab)
+    install(lab, OLD)
     typed(lab, RESUME)
     assert_the_site_serves(lab, began)
 

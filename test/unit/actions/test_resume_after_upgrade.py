@@ -22,8 +22,10 @@ from paused_pair_at_master import (  # noqa: F401
     stopped,
     upgraded,
 )
+from wording import has_facts
 
 from _cmha.checks import host_state, package_change
+from _cmha.checks.service_state_rules import MOST_ENDS
 from _cmha.cib import holder, pause_mark
 from _cmha.master.client import HostError
 from _cmha.reports import server_version
@@ -232,9 +234,27 @@ def test_a_start_by_a_package_is_waited_for(upgraded, actions, where):
     assert actions == [each for each in FIRST_START if "pause.start" not in each]
 
 
-def test_a_pause_warns_before_it_stops_a_first_start(upgraded):
+def test_a_pause_stops_no_first_start_and_says_how_to_end_one_that_hangs(upgraded, actions):
     upgraded.services["h2"], upgraded.is_starting = "running", True
-    assert "first start" in pause()["steps"][0]
+    done = pause()
+    assert (codes(done), actions) == (["first-start-at-risk"], [])
+    assert has_facts(done["error"], "cmha.resume … hangs … stop … on h2 … repeat this command")
+    assert pause(stop=False)["error"] is None
+    upgraded.services["h2"], upgraded.is_starting = "stopped", False
+    assert pause()["error"] is None
+
+
+@pytest.mark.parametrize(
+    ("version", "is_starting", "restarts"),
+    [(OLD, True, 0), (NEW, False, 0), (NEW, True, MOST_ENDS)],
+    ids=["a start without an upgrade", "a first start that has ended", "one that keeps failing"],
+)
+def test_a_pause_stops_any_other_server(stopped, version, is_starting, restarts):
+    stopped.versions = dict.fromkeys(NAMES, version)
+    stopped.services["h2"], stopped.is_starting = "running", is_starting
+    unit = {"began": 1, "ended": None, "has_failed": False, "is_restarting": False}
+    stopped.units["h2"] = {**unit, "restarts": restarts}
+    assert (pause()["error"], stopped.services["h2"]) == (None, "stopped")
 
 
 def test_a_server_on_the_other_host_is_one_short_refusal(upgraded, actions):
