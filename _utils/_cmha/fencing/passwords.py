@@ -2,7 +2,8 @@
 The passwords of fence devices. What Pacemaker is told, it shows and logs; so each host has a device's
 passwords in files of its own, which the agent reads.
 
-Pure functions. Sources: the library of fence-agents; cluster-glue's ``external/ipmi``, "passwd_method".
+Pure functions. Sources: the library of fence-agents; cluster-glue's ``external/ipmi``, "passwd_method";
+ipmitool's ``lib/ipmi_main.c``, the options ``-E``, ``-K`` and ``-y``.
 """
 
 import re
@@ -51,12 +52,25 @@ _CALLS_IPMITOOL = re.compile(r"(stonith:)?fence_(ipmilan|ipmilanplus|idrac|ilo[3
 _TOOL, _USUAL_TOOL = "ipmitool_path", "/usr/bin/ipmitool"
 _SCRIPTS = ("password_script", "passwd_script")
 # Without arguments it still prints the password, for a CIB that has it as a script yet. The last of
-# ipmitool's options for a password counts. Agents drop blanks at a password's end.
+# ipmitool's options for a password counts. Agents drop blanks at a password's end. The agent passes the path
+# of the key's file on as if it were the key.
 _AS_IPMITOOL = """if [ $# -gt 0 ]; then
+    key_file=/
+    for word; do
+        shift
+        case "$word $1" in
+            '-y /'*) key_file=$1 ;;
+            *) [ "$word" = "$key_file" ] || set -- "$@" "$word" ;;
+        esac
+    done
+    [ "$key_file" = / ] || . "$key_file" || exit 1
     IPMITOOL_PASSWORD=$("$0" | sed 's/ *$//') && export IPMITOOL_PASSWORD && exec {tool} "$@" -E
     exit 1
 fi
 """
+KEY = "hexadecimal_kg"
+_KEY_ENDING = ".kg"
+_HEX_KEY = re.compile(r"([0-9a-fA-F]{2}){1,20}")
 
 _SAID = {way.param for ways in (_FENCE_AGENTS, *_GLUE.values()) for way in ways}
 _READ = {way.reads for ways in (_FENCE_AGENTS, *_GLUE.values()) for way in ways}
@@ -155,15 +169,46 @@ def in_files(primitives, templates, short=()):
         agent = fence_device.template(told[name], templates).get("agent", told[name].get("agent"))
         has_password = not {"password", "passwd"}.isdisjoint(mapping(told[name].get("params")))
         if _CALLS_IPMITOOL.fullmatch(str(agent)) and not has_password:
-            told[name] = _with_file_as(told[name], _TOOL, _SCRIPTS)
+            told[name] = _with_file_of_key(name, _with_file_as(told[name], _TOOL, _SCRIPTS))
     return told
 
 
-def as_script(primitive: dict, read: Callable[[str], "str | None"]) -> dict:
-    """A primitive keeps its ``password_script`` while the file, by ``read``, can't stand for ipmitool."""
-    path = mapping(mapping(primitive).get("params")).get(_TOOL)
-    content = read(path) if is_there(path) else None
-    if content is None or "IPMITOOL_PASSWORD=" in content:
+def _with_file_of_key(device: str, primitive: dict) -> dict:
+    params = primitive["params"]
+    if not is_there(params.get(_TOOL)) or not _has_key(params):
+        return primitive
+    return {**primitive, "params": {**params, KEY: f"{_PLACE}/{device}{_KEY_ENDING}"}}
+
+
+def _has_key(params: dict) -> bool:
+    return _is_plain(params.get(KEY)) and not is_there(params[KEY])
+
+
+def _hand_over_key(key: str) -> str:
+    """What the password's program sources. ipmitool takes the key's bytes from its environment, where a zero
+    would end them, and fills them up with zeros."""
+    raw = bytes.fromhex(key).rstrip(b"\0") if _HEX_KEY.fullmatch(key) else None
+    if raw is None or b"\0" in raw:
+        return f'{_MARK}set -- "$@" -y {shlex.quote(key)}\n'
+    octal = "".join(f"\\{byte:03o}" for byte in raw)
+    # the dot keeps a line break at the key's end
+    return (
+        f'{_MARK}key=$(printf \'{octal}.\') && export IPMI_KGKEY="${{key%.}}" && set -- "$@" -K\n'
+    )
+
+
+def as_script(
+    primitive: dict, read: Callable[[str], "str | None"], find_declared: Callable[[], dict] = dict
+) -> dict:
+    """A primitive keeps its ``password_script`` while the file, by ``read``, can't stand for ipmitool; and
+    pillar's key, by ``find_declared``, while the files can't hand that over."""
+    params = mapping(mapping(primitive).get("params"))
+    content = read(params[_TOOL]) if is_there(params.get(_TOOL)) else None
+    if content is None:
+        return primitive
+    if is_there(params.get(KEY)) and not ("key_file=" in content and read(params[KEY])):
+        primitive = {**primitive, "params": {**params, KEY: find_declared().get(KEY, params[KEY])}}
+    if "IPMITOOL_PASSWORD=" in content:
         return primitive
     return _with_file_as(primitive, _SCRIPTS[0], [_TOOL])
 
@@ -201,7 +246,8 @@ def is_open(agent, params):
 def is_told(kept_one: dict, primitives: dict) -> bool:
     """Whether a CIB's primitives have a password in place of the file that a host keeps, see ``kept``."""
     params = primitives.get(kept_one["device"], {}).get("params", {})
-    return _is_plain(params.get(kept_one["param"])) and params.get("passwd_method") != "file"
+    told = params.get(kept_one["param"])
+    return _is_plain(told) and not is_there(told) and params.get("passwd_method") != "file"
 
 
 def kept(device, agent, params):
@@ -214,6 +260,10 @@ def kept(device, agent, params):
     Returns a mapping for each that its agent can read: ``device``; ``file``, a name in ``place``; ``content``
     and ``mode``; ``param``, the parameter that pillar has it in; and ``password``.
     """
+    ways = _ways(agent, params)
+    stands_for_tool = _CALLS_IPMITOOL.fullmatch(agent) and any(it.reads in _SCRIPTS for it in ways)
+    if stands_for_tool and _has_key(params):
+        ways.append(_Way(KEY, KEY, {}, _KEY_ENDING, _hand_over_key, 0o600))
     return [
         {
             "device": device,
@@ -223,7 +273,7 @@ def kept(device, agent, params):
             "param": way.param,
             "password": str(params[way.param]),
         }
-        for way in _ways(agent, params)
+        for way in ways
     ]
 
 

@@ -12,11 +12,11 @@ from _cmha.cib import document as cib_document
 from _cmha.cib import first_start
 from _cmha.fencing import in_cib, passwords
 from _cmha.host.configuration import crm_refusals, crm_transaction, formula_map
-from _cmha.host.dunders import __grains__
+from _cmha.host.dunders import __grains__, __pillar__
 from _cmha.host.pacemaker import crm, crm_scheduler
 from _cmha.pacemaker import change_summary as crm_summary
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
-from _cmha.pillar import tolerated
+from _cmha.pillar import spelling, tolerated
 from _cmha.util.host_fault import HostFaultError
 from _cmha.util.mappings import mapping
 
@@ -91,8 +91,16 @@ def remove_if(absent, check):
 def _with_stored_passwords(declared):
     """Only the orchestration writes the passwords' files. Until it has, a device uses its file as it is."""
     primitives = mapping(mapping(declared).get("primitives"))
-    usable = {name: passwords.as_script(each, _read) for name, each in primitives.items()}
+    usable = {
+        name: passwords.as_script(each, _read, functools.partial(_params_in_pillar, name))
+        for name, each in primitives.items()
+    }
     return {**declared, "primitives": usable} if usable else declared
+
+
+def _params_in_pillar(device):
+    pillar = spelling.normalize(__pillar__.get("cmha") or {})
+    return passwords.declared_params(pillar, __grains__["id"], device)
 
 
 def _read(path):

@@ -84,7 +84,7 @@ def _last_start(cib: str, name: str, target: str) -> int:
 
 def _stamps_of_password_files(params: Mapping[str, Any]) -> list[tuple[int, int]]:
     stamps = []
-    for name in passwords.reading():
+    for name in (*passwords.reading(), passwords.KEY):
         with contextlib.suppress(OSError):
             about = os.stat(str(params.get(name, "")))
             stamps.append((about.st_ino, about.st_mtime_ns))
