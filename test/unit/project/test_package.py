@@ -39,6 +39,15 @@ def test_each_question_has_its_function_and_its_environment():
         )
 
 
+def test_no_question_demands_an_environment():
+    """The master names none that is Salt's default."""
+    for name, question in QUESTIONS.items():
+        module, _, function = question.function.rpartition(".")
+        answers = getattr(importlib.import_module(f"_cmha.host.{module}"), function)
+        for each in inspect.signature(answers).parameters.values():
+            assert each.name not in ("saltenv", "pillarenv") or each.default is None, name
+
+
 def test_the_table_has_the_questions_that_are_asked_and_no_others(formula):
     own = {path.stem for path in formula.glob("_utils/_cmha/host/*/*.py")}
     own |= {name.partition(".")[0] for name in QUESTIONS}

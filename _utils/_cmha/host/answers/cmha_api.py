@@ -12,7 +12,10 @@ from _cmha.util.host_fault import HostFaultError
 
 
 def inventory(
-    seconds: float, with_commands: bool, saltenv: str | None, pillarenv: str | None
+    seconds: float = 30,
+    with_commands: bool = False,
+    saltenv: str | None = None,
+    pillarenv: str | None = None,
 ) -> api_inventory.Inventory:
     said = {"saltenv": saltenv, "pillarenv": pillarenv}
     environment = {key: value for key, value in said.items() if value}
