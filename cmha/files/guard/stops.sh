@@ -9,8 +9,12 @@ note_stop() { # of the unit $1
         keep_watching "$1"
     elif has_listed_job "$1" stop; then
         if is_own_unit "$1" && ! is_passed_on "$1"; then
-            read_cluster
-            is_pacemakers_stop || answer_stop "$1"
+            # one at a time: a stop of the supervisor reaches the agent's watch too
+            {
+                flock -w 20 9
+                read_cluster
+                is_pacemakers_stop || answer_stop "$1"
+            } 9<"$GUARD"
         fi
         keep_watching "$1"
     fi
