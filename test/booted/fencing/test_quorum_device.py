@@ -175,7 +175,9 @@ def test_a_watchdog_that_is_not_there_is_refused(lab, with_device):
     before = configuration(lab.cib("cms1"))
     site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
     assert GUIDE in site
-    lab.write_pillar(site.replace(GUIDE, "stonith-watchdog-timeout: 75s"), CMS)
+    lab.write_pillar(
+        site.replace(GUIDE, "stonith-watchdog-timeout: 75s, stonith-timeout: 85s"), CMS
+    )
     done, states = orchestrate(lab), lab.state(CMS)
     lab.write_pillar(site, CMS)
     assert [line.split(": ")[1] for line in done.failed] == CMS

@@ -52,7 +52,7 @@ def install(lab):
     for host in CMS:
         programs.install(lab, host, "python3-pymysql")
         lab.on(host, "sh", "-ec", _SET_UP_SERVER)
-    site.restart(lab.touched(), CMS)
+    _restart_on_another_database(lab)
     lab.on(HOST, "sh", "-ec", live_faults.DATABASE_DOWN.make)
 
 
@@ -65,6 +65,14 @@ def connect_directly(lab):
         admit(lab, host)
         name_it = f"s/db.host=.*/db.host={_OWN_ADDRESS}/"
         lab.on(host, "sed", "-i", name_it, "/etc/cloudera-scm-server/db.properties")
+    _restart_on_another_database(lab)
+
+
+def _restart_on_another_database(lab):
+    """The start guard would refuse that, but a pair without a record starts."""
+    lab.on(
+        CMS[0], "crm_attribute", "--set-name", "cmha-record", "--name", "cmha-served", "--delete"
+    )
     site.restart(lab.touched(), CMS)
 
 

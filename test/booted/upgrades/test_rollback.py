@@ -9,7 +9,6 @@ import time
 import pytest
 import whole_site
 from day_two import acted, active_node, status
-from guide import wait_for
 from labs import HOSTS
 from live_faults import during, setting
 from planned_work import (
@@ -164,22 +163,20 @@ def test_the_rollback_of_a_first_start_that_hangs(lab):
 
 
 def test_an_upgrade_on_the_first_host_with_packages_that_restart_their_units(lab):
-    """The holders' packages start the new services while the standbys still have the old ones."""
+    """The holders' packages try to start the new services while the standbys still have the old ones."""
     holders = [active_node(lab), active_node(lab, "mgmt")]
     assert holders[0] == "cms1"
     pause(lab)
     began = time.monotonic()
     back_up(lab)
-    with during(lab, setting("server", "START_DELAY=100"), "cms1"):
-        install(lab, NEW, holders, restarts=True)
-        wait_for(lab, "cms1", "pgrep -f '[c]mf.Main'")
-        first = show(lab, "cms1", "MainPID")
-        set_schema(lab, NEW)
-        shown = typed(lab, RESUME, code=1)
-        assert (OLD in shown, NEW in shown) == (True, True)
-        install(lab, NEW, [host for host in HOSTS if host not in holders], restarts=True)
-        typed(lab, RESUME)
-    assert (show(lab, "cms1", "MainPID"), list_servers(lab, began)) == (first, ["cms1"])
+    install(lab, NEW, holders, restarts=True)
+    shown = typed(lab, RESUME, code=1)
+    assert (OLD in shown, NEW in shown) == (True, True)
+    install(lab, NEW, [host for host in HOSTS if host not in holders], restarts=True)
+    assert list_servers(lab, began) == []
+    set_schema(lab, NEW)
+    typed(lab, RESUME)
+    assert list_servers(lab, began) == ["cms1"]
     assert_the_site_serves(lab, began)
 
 
