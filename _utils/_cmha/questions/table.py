@@ -250,7 +250,7 @@ QUESTIONS = {
     ),
     "crm.plan": Question("configuration.crm_change.plan", _PLAN),
     "crm.query": Question("pacemaker.crm.query"),
-    "crm.running": Question("pacemaker.crm.running", bool),
+    "crm.running": Question("pacemaker.crm.running", bool, longest=300),
     "crm.started": Question("pacemaker.crm.started", _NAMES),
     "crm.status": Question("pacemaker.crm.status", _STATUS),
     "crm.version": Question("pacemaker.crm.version"),
