@@ -29,10 +29,14 @@ def test_the_hosts_side_calls_itself_by_imports(formula):
             assert not re.findall(rf"""salt_*\[\s*f?["']({own})\.""", path.read_text()), path
 
 
+def function_of(question):
+    module, _, function = question.function.rpartition(".")
+    return getattr(importlib.import_module(f"_cmha.host.{module}"), function)
+
+
 def test_each_question_has_its_function_and_its_environment():
     for name, question in QUESTIONS.items():
-        module, _, function = question.function.rpartition(".")
-        answers = getattr(importlib.import_module(f"_cmha.host.{module}"), function)
+        answers = function_of(question)
         # else it would answer from the host's own environment
         assert ("pillarenv" in inspect.signature(answers).parameters) == question.has_environment, (
             name
@@ -42,8 +46,7 @@ def test_each_question_has_its_function_and_its_environment():
 def test_no_question_demands_an_environment():
     """The master names none that is Salt's default."""
     for name, question in QUESTIONS.items():
-        module, _, function = question.function.rpartition(".")
-        answers = getattr(importlib.import_module(f"_cmha.host.{module}"), function)
+        answers = function_of(question)
         for each in inspect.signature(answers).parameters.values():
             assert each.name not in ("saltenv", "pillarenv") or each.default is None, name
 
