@@ -5,6 +5,8 @@ Pure. Source: "Pacemaker Explained", chapter "Rules" (of several sets the one wi
 and "Shared option sets" (``id-ref``).
 """
 
+from collections import Counter
+
 from _cmha.cib import document as cib_document
 from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib
@@ -101,9 +103,10 @@ class Nvpairs:
         return {name: value for name, value in self.values().items() if name not in unsettled}
 
     def _unsettled(self):
-        if len(self._rule_free()) < 2 and not self._renamed:
-            return []
-        return [name for name in self.values() if self._disagree(name)]
+        times = Counter(
+            self._name(pair) for each in self._rule_free() for pair in self._pairs(each)
+        )
+        return [name for name in self.values() if times[name] > 1 and self._disagree(name)]
 
     def _disagree(self, name):
         return not self.hold(name, self._value(self._pairs_counting(name)[0]))

@@ -169,6 +169,14 @@ def asked(tmp_path, monkeypatch):
     return lambda: [" ".join(line.split()) for line in log.read_text().splitlines()]
 
 
+@pytest.fixture
+def clock(monkeypatch):
+    """It stands still, unless a test moves ``now``."""
+    clock = types.SimpleNamespace(now=0.0)
+    monkeypatch.setattr(time, "monotonic", lambda: clock.now)
+    return clock
+
+
 MON = ["crm_mon", "-1", "--inactive", "--output-as=xml"]
 SEEN, QUERIED = " ".join(MON), "cibadmin --query"
 
@@ -196,15 +204,17 @@ def test_what_is_asked_otherwise_is_asked_again(bounded, asked):
     assert asked() == [f"{SEEN} a", f"{SEEN} b", QUERIED, QUERIED]
 
 
-def test_after_somebody_took_his_time_all_is_asked_anew(bounded, asked):
+@pytest.mark.parametrize(("seconds", "times"), [(0.3, 3), (1.5, 4)])
+def test_after_somebody_took_his_time_all_is_asked_anew(bounded, asked, clock, seconds, times):
     with bounded.hurry(5, 20):
         bounded.run(MON)
         with bounded.patience():
             bounded.run(MON)
             bounded.run(MON)
+            clock.now += seconds
         bounded.run(MON)
         bounded.run(MON)
-    assert asked() == [SEEN] * 4
+    assert asked() == [SEEN] * times
 
 
 def test_another_thread_asks_for_itself(bounded, asked):
@@ -267,7 +277,7 @@ def test_what_was_found_in_a_look_is_found_once(bounded):
     assert bounded.once("a", find) == 4
 
 
-def test_a_run_of_states_in_a_look_has_modules_of_its_own(bounded, asked, load_file):
+def test_a_run_of_states_in_a_look_has_modules_of_its_own(bounded, asked, load_file, clock):
     """And a copy of the context, as Salt's state.apply makes it."""
     with bounded.look():
         bounded.run(MON)
@@ -279,7 +289,7 @@ def test_a_run_of_states_in_a_look_has_modules_of_its_own(bounded, asked, load_f
         )
         of_states.run(MON)
         with of_states.patience():
-            pass
+            clock.now += 2
         bounded.run(MON)
     assert asked() == [SEEN] * 2
 

@@ -55,6 +55,20 @@ def test_pillar_is_compiled_for_each_answer_or_once_for_several(host, there):
     assert len(there.pillar_of) == 6
 
 
+@pytest.mark.parametrize("question", ["fitness", "pending"])
+def test_an_answer_that_only_looks_asks_each_tool_once(host, there, question):
+    found = []
+
+    def cluster(*_):
+        for _ in range(2):
+            host.cmha_bounded.once(("a tool",), lambda: found.append("asked"))
+        return {"is": "none", "runs": "none", "seen": ""}
+
+    there.says["cmha_corosync.cluster"] = cluster
+    getattr(host, question)()
+    assert found == ["asked"]
+
+
 def test_a_look_goes_by_the_pillar_of_the_states_that_it_has_tested(
     host, there, cmha_site, load_file
 ):

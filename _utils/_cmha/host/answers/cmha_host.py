@@ -85,6 +85,11 @@ _ONLY_WITH_PILLAR = ("database", "database login", "server", "dependencies")
 
 def fitness(saltenv=None, pillarenv=None, is_idle=False):
     """What preflight has to know about this host. One that ``is_idle`` doesn't render its highstate."""
+    with cmha_bounded.look():
+        return _fitness(saltenv, pillarenv, is_idle)
+
+
+def _fitness(saltenv, pillarenv, is_idle):
     now = time.time()
     pillar = _pillar(saltenv, pillarenv, whole=True)
     cmha = _mapping(pillar, saltenv)
@@ -434,6 +439,11 @@ def _compared(seen, cmha):
 def pending(planned=False, saltenv=None, pillarenv=None, key=None):
     """What only a reload or a restart applies to the running cluster of this host; with ``key``, once it has
     the key with that fingerprint."""
+    with cmha_bounded.look():
+        return _pending(planned, saltenv, pillarenv, key)
+
+
+def _pending(planned, saltenv, pillarenv, key):
     pillar = _pillar(saltenv, pillarenv)
     cmha = _mapping(_of_this_host(pillar), saltenv, gets_key=bool(key))
     # the one-node cluster that Debian's packages start is taken away, and not changed

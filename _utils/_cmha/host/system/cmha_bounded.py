@@ -265,7 +265,7 @@ def hurry(seconds, together):
 def patience():
     """
     For modules: while the body runs no hurry is on, and it takes nothing of the time of what comes after it.
-    It may take so long that afterwards all is asked anew.
+    If it takes longer than a quick tool, all is asked anew afterwards.
     """
     return _entered(_NONE, _heard(), False)
 
@@ -286,8 +286,8 @@ def _entered(hurry_, heard, is_look):
 
 @contextlib.contextmanager
 def _listening(heard, is_look, said=None):
-    """In a look within a look what was said already counts; after a body that is none, nothing does."""
-    thread = threading.get_ident()
+    """In a look within a look what was said already counts; after a slow body that is none, nothing does."""
+    thread, began = threading.get_ident(), time.monotonic()
     before = heard.pop(thread, None)
     if is_look:
         fresh = {} if said is None else said
@@ -297,7 +297,8 @@ def _listening(heard, is_look, said=None):
     finally:
         heard.pop(thread, None)
         if before is not None:
-            heard[thread] = before if is_look else {}
+            is_recent = is_look or time.monotonic() - began < _QUICK
+            heard[thread] = before if is_recent else {}
 
 
 def stretched(seconds):
