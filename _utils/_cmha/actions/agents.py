@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Container, Mapping
 from typing import Any
 
-from _cmha.actions.pair import Pair, gather_facts
+from _cmha.actions.pair import Pair
 from _cmha.util import tcp
 from _cmha.util.findings import ERROR, Finding
 
@@ -47,7 +47,7 @@ def _try_server(action: Pair) -> dict[str, str | None]:
     """By each host that has tried, what its agent meets; ``None`` if it gets through."""
     faults: dict[str, str | None] = {}
     for pair in action.pair.get("agents", ()):
-        for host, facts in gather_facts(action.master, pair).items():
+        for host, facts in action.gather_facts(pair).items():
             needs = facts.get("needs") or {}
             if (needs.get("late") or {}).get("server"):
                 faults[host] = tcp.HANGS_UP

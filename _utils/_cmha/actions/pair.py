@@ -4,6 +4,7 @@ What every action with a pair starts from: who asks its hosts, and how the pair 
 
 import contextlib
 import logging
+import time
 
 from _cmha.actions import managed_hosts, recording, role_notes, second_look
 from _cmha.checks import (
@@ -44,6 +45,9 @@ _IN_THE_CLUSTER = ("online", "standby", "in maintenance")
 
 # Seconds for which a job waits for others where none can come
 _AT_ONCE = 0.001
+
+# Seconds for which a look at the other pair stands for the next one
+_RECENT = 10
 
 
 def health(opts, pairs):
@@ -118,11 +122,6 @@ def _facts(master, pairs, given=None):
             server_version.note(master.opts, site, pair["pair"], facts)
             known_pause.note(master.opts, site, pair["pair"], facts)
         return answers
-
-
-def gather_facts(master: Master, pair: dict) -> dict:
-    """What those hosts of a pair say that answer, by minion id and unjudged."""
-    return _answered(_ask_hosts(master, pair))
 
 
 def _ask_hosts(master: Master, pair: dict) -> dict:
@@ -271,6 +270,7 @@ class Pair:
         self._unprinted = []
         self._lookups = {}  # see second_look.await_names
         self._mysql_hosts = set()
+        self._looks_at_agents = {}  # by pair, when its hosts were asked for doubts, and their answers
         self.hosts = [node["id"] for node in pair["nodes"]]
         self.name_of = {node["id"]: node["name"] for node in pair["nodes"]}
         self.host_of = {node["name"]: node["id"] for node in pair["nodes"]}
@@ -352,10 +352,21 @@ class Pair:
 
     def _list_doubts_of_agents(self, agents: dict, report: dict) -> list[Finding]:
         # their silent hosts mustn't hold the server's move up
-        answers = {_known(agents): _ask_hosts(self.master.hurried(), agents)}
+        answers = _ask_hosts(self.master.hurried(), agents)
+        self._looks_at_agents[agents["pair"]] = time.monotonic(), answers
         server_host = site_server.find_host([(self.pair, report)])
-        theirs = _judged(self.site, {**agents, "server_host": server_host}, answers)
+        theirs = _judged(
+            self.site, {**agents, "server_host": server_host}, {_known(agents): answers}
+        )
         return next_start.select(theirs, Concern.SERVER_MOVE)
+
+    def gather_facts(self, agents: dict) -> dict:
+        """What those hosts of the other pair say that answer, by minion id and unjudged. If all have just
+        answered for the doubts, that counts once."""
+        asked, answers = self._looks_at_agents.pop(agents["pair"], (0, {}))
+        if not answers or answers != _answered(answers) or time.monotonic() - asked > _RECENT:
+            answers = _ask_hosts(self.master, agents)
+        return _answered(answers)
 
     def refuse_if_database_refuses(self, active: str, target: str) -> None:
         """Just before a confirmed move, and at no other time: MySQL counts it against the host."""

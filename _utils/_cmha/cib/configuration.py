@@ -191,7 +191,11 @@ def with_templates(xml, wanted):
 
     Returns a mapping by pair.
     """
-    configuration = model(xml, ["primitives", "templates"])
+    document = Document(xml)
+    configuration = {
+        "primitives": _BY_KEY["primitives"].read_named(document, {name for _, name in wanted}),
+        "templates": _BY_KEY["templates"].read(document),
+    }
     return {each: _with_template(configuration, *each) for each in wanted}
 
 

@@ -237,6 +237,10 @@ class Kind:
     def read(self, document):
         return {each.get("id"): self.read_one(document, each) for each in self.elements(document)}
 
+    def read_named(self, document, names):
+        named = (each for each in self.elements(document) if each.get("id") in names)
+        return {each.get("id"): self.read_one(document, each) for each in named}
+
     def read_one(self, document, element):
         found = cib_fields.read(document, element, self._fields)
         return {key: value for key, value in found.items() if value is not None}

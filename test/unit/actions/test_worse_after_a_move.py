@@ -103,3 +103,22 @@ def test_only_a_server_that_newly_shuts_out_all_agents_takes_a_move_back(
 
     pair.answers["cmha_host.health"] = health
     assert outcome(pair, {**BEHIND, "agents": [MGMT]}) == expected
+
+
+@pytest.mark.parametrize(("is_silent_at_first", "before"), [(False, 1), (True, 2)])
+def test_one_look_at_the_agents_before_a_move_is_enough_if_both_answer(
+    statuses, pair, is_silent_at_first, before
+):
+    asked_while = []
+
+    def health(host, known):
+        if host not in ("m1", "m2"):
+            return pair.health(host, known)
+        asked_while.extend(pair.where if host == "m1" else ())
+        if is_silent_at_first and len(asked_while) == 1:
+            return HostError("no answer")
+        return facts.health(None, needs=NEEDS)
+
+    pair.answers["cmha_host.health"] = health
+    assert outcome(pair, {**BEHIND, "agents": [MGMT]}) == STAYS
+    assert asked_while == ["cms1"] * before + ["cms2"]
