@@ -1,5 +1,5 @@
 # What one does with a clone. Each target installs what it needs.
-.PHONY: demo test test-quick test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage dist fuzz mutants survival two-faults walk
+.PHONY: demo test test-quick test-lab test-all lab lab-down lint bench bench-clients bench-commands bench-healing bench-patch bench-sites campaign cibs coverage dist fuzz mutants survival two-faults walk
 
 # FENCING=1: with a BMC for each host, in place of the third host
 demo:
@@ -36,6 +36,9 @@ bench:
 
 bench-clients:
 	@test/run bench-clients
+
+bench-commands:
+	@SIZES="$(SIZES)" RUNS="$(RUNS)" test/run bench-commands
 
 bench-patch:
 	@test/run bench-patch

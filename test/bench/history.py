@@ -11,7 +11,7 @@ import time
 import figures
 from journals import fenced, lost, member, operation, put_into_mine
 
-from _cmha.reports import store
+from _cmha.reports import records, store
 from _cmha.reports.records import Action
 
 ENTRIES = 44
@@ -21,16 +21,16 @@ NOTHING = ("test.arg",)
 COMMANDS = {"history": ("cmha.history",), "history since=1y": ("cmha.history", "since=1y")}
 
 
-class Year:
+class Years:
     """Of one pair, whose service is on ``active``."""
 
-    def __init__(self, pair):
+    def __init__(self, pair, number=1):
         self.active, self.standby = (node["name"] for node in pair["nodes"])
         self.resource, self.actions = pair["resource"], []
         self.journals = {self.active: [], self.standby: []}
         now = time.time()
-        for month in range(12):
-            at = now - 86400 - (11 - month) * MONTH
+        for month in range(12 * number):
+            at = now - 86400 - (12 * number - 1 - month) * MONTH
             self.act(at, "drill", source=self.active, target=self.standby, away_seconds=9.0)
             self.move(at + 1)
             self.move(at + 20)
@@ -69,7 +69,7 @@ class Year:
 def fill(opts, sites):
     for site in sites:
         for pair in site.model["pairs"]:
-            year = Year(pair)
+            year = Years(pair)
             path = store.path_of(opts, site.model["site"], pair["pair"])
             with store.locked(path):
                 file = store.RecordFile(path)
@@ -77,6 +77,17 @@ def fill(opts, sites):
                 file.save()
             for node in pair["nodes"]:
                 put_into_mine(opts, node["id"], year.journals[node["name"]])
+
+
+def to_file(site, pair, years):
+    """The text of the master's file of a pair, with the journals of so many years merged into it."""
+    past = Years(pair, years)
+    alerts = [
+        records.from_journal(line, site, pair, node["id"])
+        for node in pair["nodes"]
+        for line in past.journals[node["name"]]
+    ]
+    return b"".join(records.to_line(each) + b"\n" for each in [*past.actions, *alerts]).decode()
 
 
 def compare(master):

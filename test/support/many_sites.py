@@ -68,14 +68,14 @@ class Site:
 
 
 class Master:
-    """A salt-master in a directory, with these sites' minions signed in."""
+    """A salt-master in a directory, with these sites' minions signed in. ``settings`` are Salt's."""
 
-    def __init__(self, directory, sites, quick):
+    def __init__(self, directory, sites, quick, **settings):
         self.directory, self.sites = Path(directory), sites
         self._formula = self.directory / "formula"
         served.copy_to(self._formula)
         self.ports = {"publish_port": free_port(), "ret_port": free_port()}
-        self._write_config()
+        self._write_config(settings)
         self.opts = salt.config.master_config(str(self.directory / "master"))
         self._accept()
         self._process = self._minions = self._first_job = None
@@ -84,7 +84,11 @@ class Master:
         self.befall()
         self.jobs = []  # each a function, how many hosts it reached, and the seconds that each of them takes
 
-    def _write_config(self):
+    @property
+    def pid(self):
+        return self._process.pid
+
+    def _write_config(self, settings):
         config = {
             "root_dir": str(self.directory),
             "interface": "127.0.0.1",
@@ -96,6 +100,7 @@ class Master:
             "log_level": "error",
             "log_level_logfile": "error",
             "keysize": 2048,
+            **settings,
         }
         (self.directory / "master").write_text(json.dumps(config))
         files = self.directory / "pillar"
@@ -313,8 +318,18 @@ def family(pid):
     return found
 
 
+def read_memory(pids):
+    """The bytes that processes have, what they share counted once."""
+    total = 0
+    for pid in pids:
+        with contextlib.suppress(OSError, TypeError):  # it has ended
+            text = Path(f"/proc/{pid}/smaps_rollup").read_text()
+            total += int(re.search(r"^Pss:\s+(\d+)", text, re.MULTILINE)[1]) * 1024
+    return total
+
+
 class Peak:
-    """The most memory that a family of processes has, what they share counted once."""
+    """The most memory that a family of processes has."""
 
     def __init__(self, pid):
         self.bytes, self._pid, self._ended = 0, pid, threading.Event()
@@ -330,11 +345,6 @@ class Peak:
 
     def _look(self):
         while True:
-            total = 0
-            for pid in family(self._pid):
-                with contextlib.suppress(OSError, AttributeError):
-                    text = Path(f"/proc/{pid}/smaps_rollup").read_text()
-                    total += int(re.search(r"^Pss:\s+(\d+)", text, re.MULTILINE)[1]) * 1024
-            self.bytes = max(self.bytes, total)
+            self.bytes = max(self.bytes, read_memory(family(self._pid)))
             if self._ended.wait(1):
                 return
