@@ -157,8 +157,9 @@ def mapping(defaults, platforms, pillar=None):
     ``daemons`` (the cluster's daemons), ``idle_daemons`` (cluster daemons that this pair doesn't use),
     ``supervisors`` (the units of Cloudera's supervisor, in a pair of agents), ``at_boot``, ``alert`` (the
     paths of the alert ``agent`` and ``spool``), ``fence_devices``, ``fence_delays``, ``fence_passwords`` (the
-    directory of the devices' passwords), ``agent_is_new`` (whether cmha chose the resource agent, because
-    neither pillar nor the CIB names one), ``sbd_settings`` (SBD's configuration file), ``device_port`` and
+    directory of the devices' passwords), ``fence_wrappers`` (the paths of the fence agents' wrappers on this
+    host), ``agent_is_new`` (whether cmha chose the resource agent, because neither pillar nor the CIB names
+    one), ``sbd_settings`` (SBD's configuration file), ``device_port`` and
     ``wants_certificate`` (for the quorum device), and the keys of both platform files. Corosync's
     authentication key is not included. ``alerts`` is always false with Pacemaker before 1.1.15, which has no
     alerts.

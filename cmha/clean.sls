@@ -65,7 +65,7 @@ cmha no passwords of fence devices:
     - name: {{ data(cmha.fence_passwords) }}
     - require:
       - cmha_corosync: cmha cluster is stopped before
-{% set of_fencing = ['/usr/sbin/fence_cmha_manual', '/var/lib/cmha-qnetd.json'] %}
+{% set of_fencing = ['/usr/sbin/fence_cmha_manual', '/var/lib/cmha-qnetd.json'] + cmha.fence_wrappers | default([]) %}
 {% for path in cmha.unattended.values() | list + of_fencing + ([cmha.log_rule] if cmha.log_rule is defined else []) %}
 cmha no {{ path }}:
   file.absent:

@@ -112,6 +112,7 @@ def load(path, utils=None, **dunders):
         for name in ("seen", "note_failures", "note", "end"):
             dunders["salt"].setdefault(f"cmha_failed_start.{name}", lambda *_: None)
         dunders["salt"].setdefault("cmha_journal.note_boot", lambda last: None)
+        dunders["salt"].setdefault("fencing_map.list_wrappers", list)
         dunders["salt"].setdefault("guard_map.with_setting", lambda pair, xml: pair)
         dunders["salt"].setdefault("guard_map.with_files", lambda cmha: cmha)
         dunders["salt"].setdefault("hold_map.with_setting", lambda pair, xml: pair)

@@ -7,7 +7,7 @@ Pure functions. Each gets a case of ``cmha_preflight``, a pair and its hosts' fa
 from _cmha.checks import host_findings
 from _cmha.corosync import quorum_device
 from _cmha.fencing import devices as cmha_fencing
-from _cmha.fencing import manual
+from _cmha.fencing import manual, secret_files
 from _cmha.fencing.sbd import SOFTDOG
 from _cmha.pacemaker import values as cib_values
 from _cmha.util.findings import ERROR, WARNING, Finding, only_host
@@ -64,17 +64,17 @@ def weak(case):
 
 
 def open_passwords(case):
-    """Those that everybody may read, though an agent can read them from a file."""
+    """Those that cmha can't keep in files."""
     return [
         Finding(
             "fence-password-in-cib",
             WARNING,
             f"the password of {name} is in the CIB, which every member of the group haclient can read",
             "to have cmha keep the password in a file, set it in the device's own params in pillar, not in "
-            "a template, and don't set password_script or passwd_method",
+            "params_sets",
             subject=name,
         )
-        for name in cmha_fencing.open_passwords(case.pair)
+        for name in secret_files.list_with_secrets_in_sets(case.pair["pacemaker"])
     ]
 
 

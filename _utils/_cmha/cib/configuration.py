@@ -17,7 +17,7 @@ import re
 from _cmha.cib import declaration as cib_declared
 from _cmha.cib import export as cib_export
 from _cmha.cib import id_refs as cib_shared
-from _cmha.cib import own_move
+from _cmha.cib import own_move, wrappers
 from _cmha.cib import references as cib_references
 from _cmha.cib import roles as cib_roles
 from _cmha.cib.document import Document
@@ -449,6 +449,7 @@ def _edited(xml, declared, absent, purged):
     for section in _IN_ORDER_OF_PURGE:
         if section.key in purged:
             section.purge(edit, declared[section.key])
+    wrappers.put(edit, declared)
     edit.record_shortened()
     edit.refuse_hollow_collections()
     return edit

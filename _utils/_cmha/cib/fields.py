@@ -11,6 +11,7 @@ change in an edit (``cib.difference``). What of an element a field has words for
 from _cmha.cib import document as cib_document
 from _cmha.cib import nvsets as cib_sets
 from _cmha.cib import rules as cib_rules
+from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib, at
 
@@ -68,7 +69,8 @@ class Agent:
     def read(_document, element):
         if element.get("template"):
             return f"@{element.get('template')}"
-        parts = (element.get("class"), element.get("provider"), element.get("type"))
+        name = fence_agents.unwrapped(element.get("type", ""))  # see wrappers.py
+        parts = (element.get("class"), element.get("provider"), name)
         return ":".join(part for part in parts if part) or None
 
     def unread(self, _document, _element):

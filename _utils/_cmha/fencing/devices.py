@@ -7,7 +7,6 @@ Pure functions. Sources: ``pacemaker-fenced(7)``, Pacemaker Explained, "Fencing"
 from _cmha.corosync import quorum_device
 from _cmha.fencing import conflicts as cmha_fence_refusals
 from _cmha.fencing import in_cib as cib_fencing
-from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.fencing import race as cmha_fence_race
 from _cmha.fencing import risks as cmha_fence_doubts
 from _cmha.pacemaker import fence_agents, fence_device
@@ -94,22 +93,6 @@ def packages(layers):
 
 def _names_packages(layer_):
     return "packages" in layer_.get("fencing", {})
-
-
-def open_passwords(pair):
-    """
-    The fence devices whose password pillar puts into the CIB, though their agent could read it from a file.
-
-    pair
-        A pair of a site's model.
-
-    Returns a list of names.
-    """
-    return [
-        name
-        for name, each in devices(pair, pair["nodes"][0]["name"]).items()
-        if cmha_fence_passwords.is_open(each["agent"], each["params"])
-    ]
 
 
 def without_votes(pair):

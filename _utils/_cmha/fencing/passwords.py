@@ -1,6 +1,6 @@
 """
 The passwords of fence devices. What Pacemaker is told, it shows and logs; so each host has a device's
-passwords in files of its own, which the agent reads.
+passwords in files of its own, which the agent reads. For those that it can't, see ``secret_files``.
 
 Pure functions. Sources: the library of fence-agents; cluster-glue's ``external/ipmi``, "passwd_method";
 ipmitool's ``lib/ipmi_main.c``, the options ``-E``, ``-K`` and ``-y``.
@@ -11,12 +11,14 @@ import shlex
 from collections import namedtuple
 from collections.abc import Callable
 
+from _cmha.cib.document import Document
+from _cmha.fencing import secret_files
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import values as cib_values
 from _cmha.util.mappings import mapping, overlaid
 
 _PLACE = cib_values.PLACE_OF_PASSWORDS
-_MARK = "#!/bin/sh\n# cmha keeps this, and takes it away again\n"
+_MARK = cib_values.MARK_OF_FILES
 
 # A parameter that says the password; the one that says where it is instead; what goes with that; how the
 # file's name ends, what is in it, and its mode.
@@ -232,20 +234,11 @@ def _devices(primitives, templates):
             yield name, agent, own
 
 
-def is_open(agent, params):
-    """
-    Whether Pacemaker is told a password that the agent could read from a file.
-
-    agent, params
-        A device's, with those of its template.
-    """
-    said = [way for way in _of_agent(agent) if _is_plain(params.get(way.param))]
-    return any(not way.others or not way.others.items() <= params.items() for way in said)
-
-
-def is_told(kept_one: dict, primitives: dict) -> bool:
-    """Whether a CIB's primitives have a password in place of the file that a host keeps, see ``kept``."""
-    params = primitives.get(kept_one["device"], {}).get("params", {})
+def is_told(kept_one: dict, sections: dict) -> bool:
+    """Whether a CIB's devices have a password in place of the file that a host keeps, see ``kept``."""
+    if any(secret.file == kept_one["file"] for secret in secret_files.find(sections)):
+        return True
+    params = sections["primitives"].get(kept_one["device"], {}).get("params", {})
     told = params.get(kept_one["param"])
     return _is_plain(told) and not is_there(told) and params.get("passwd_method") != "file"
 
@@ -320,25 +313,35 @@ def _layers(pillar, pair):
 def declared_params(pillar, minion_id, device):
     """A device's parameters in pillar, with its template's and with its secrets; see ``passwords``."""
     for pair in _pairs_of(pillar, minion_id):
-        primitives, templates = _declared(pillar, pair)
-        own = primitives.get(device, {})
+        short, in_full, templates = _declared(pillar, pair)
+        own = overlaid(short, in_full).get(device, {})
         template = fence_device.template(own, templates)
         return {**mapping(template.get("params")), **mapping(own.get("params"))}
     return {}
 
 
 def _of_pair(pillar, pair):
-    primitives, templates = _declared(pillar, pair)
-    found = []
+    short, in_full, templates = _declared(pillar, pair)
+    primitives, found = overlaid(short, in_full), []
     for name, agent, params in _devices(primitives, templates):
         of_template = mapping(fence_device.template(primitives[name], templates).get("params"))
         tool = {_TOOL: of_template[_TOOL]} if _TOOL in of_template else {}
         found += kept(name, agent, {**tool, **params})
-    return found
+    return found + secret_files.kept(_without_passwords(short, in_full, templates))
+
+
+def _without_passwords(short: dict, in_full: dict, templates: dict) -> dict:
+    """The sections as a site's model has them, before their other secrets leave."""
+    told = {
+        name: {**each, "params": without(name, each["agent"], each["params"])}
+        for name, each in short.items()
+    }
+    primitives = in_files(overlaid(told, in_full), templates, short)
+    return {"primitives": primitives, "templates": templates}
 
 
 def _declared(pillar, pair):
-    """The pair's primitives and templates."""
+    """The pair's devices in short, its primitives in full, and its templates."""
     fencing, primitives, templates = {}, {}, {}
     for layer_of_pillar in _layers(pillar, pair):
         said = mapping(layer_of_pillar.get("fencing"))
@@ -346,14 +349,21 @@ def _declared(pillar, pair):
         pacemaker = mapping(layer_of_pillar.get("pacemaker"))
         primitives = overlaid(primitives, _spelt_out(pacemaker.get("primitives")))
         templates = overlaid(templates, _spelt_out(pacemaker.get("templates")))
-    return overlaid(_in_short(fencing, pair["nodes"]), primitives), templates
+    return _in_short(fencing, pair["nodes"]), primitives, templates
 
 
 def _spelt_out(section):
     return {
-        name: {"agent": each} if isinstance(each, str) else mapping(each)
+        name: {"agent": each} if isinstance(each, str) else _without_secret_files(mapping(each))
         for name, each in mapping(section).items()
     }
+
+
+def _without_secret_files(primitive: dict) -> dict:
+    """An export has their paths, which must not hide the secrets of another layer."""
+    params = mapping(primitive.get("params"))
+    own = {name: each for name, each in params.items() if not cib_values.is_secret_file(each)}
+    return primitive if own == params else {**primitive, "params": own}
 
 
 def _in_short(fencing, nodes):
@@ -368,21 +378,22 @@ def _in_short(fencing, nodes):
     }
 
 
-def in_use(primitives):
+def in_use(xml):
     """
-    The files that a cluster's devices read: without them nobody is fenced, whether pillar still has the
+    The files that a cluster's devices need: without them nobody is fenced, whether pillar still has the
     device or not.
 
-    primitives
-        The cluster's, mapping by name.
+    xml
+        The cluster's CIB as text.
 
-    Returns a set of names in ``place``.
+    Returns a set of names in ``place``, and of the paths of wrappers.
     """
+    elements = list(Document(xml).section("resources").iter())
+    values = (each.get("value", "") for each in elements)
+    types = (each.get("type", "") for each in elements)
     return {
-        value.removeprefix(f"{_PLACE}/")
-        for each in primitives.values()
-        for value in map(str, each.get("params", {}).values())
-        if is_there(value)
+        *(value.removeprefix(f"{_PLACE}/") for value in values if is_there(value)),
+        *(f"{fence_agents.DIRECTORY}/{it}" for it in types if it.startswith(fence_agents.WRAPS)),
     }
 
 
@@ -426,7 +437,9 @@ def _of_agent(agent):
 
 
 def _is_plain(password):
-    return password is not None and not str(password).startswith(fence_agents.KEPT_BY_PACEMAKER)
+    if password is None or cib_values.is_secret_file(password):
+        return False
+    return not str(password).startswith(fence_agents.KEPT_BY_PACEMAKER)
 
 
 def _is_free(way, params):

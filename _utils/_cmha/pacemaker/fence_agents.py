@@ -24,6 +24,10 @@ _LISTS, _BY_ITSELF = ("hostname", "hostlist"), "AUTO"
 _DYNAMIC = "dynamic"  # a plug that is the node's after all
 _OWN = "fence_watchdog"  # Pacemaker's
 MANUAL = "stonith:fence_cmha_manual"  # see fencing/manual.py
+# Where Pacemaker looks for agents; and its program there for those of cluster-glue
+DIRECTORY, CALLS_PLUGINS = "/usr/sbin", "fence_legacy"
+# How the name of a wrapper begins, see fencing/secret_files.py; and what stands for a plugin's slash in it
+WRAPS, _SLASH = "fence_cmha-", "--"
 # For each password of a device, the parameters by which its agent can get it
 _WAYS_TO_A_PASSWORD = (
     ("password", "passwd", "password_script", "passwd_script", "ipmitool_path"),
@@ -238,6 +242,20 @@ def plugin(agent):
     """
     name = agent.removeprefix(_STONITH)
     return name if _SCRIPTS.fullmatch(name) or _COMPILED.fullmatch(name) else None
+
+
+def wrapper(agent: str) -> "str | None":
+    """The name of an agent's wrapper. An agent that isn't a fence agent's program or plugin has none."""
+    name = is_one(agent) and (program(agent) or plugin(agent))
+    return f"{WRAPS}{name.replace('/', _SLASH)}" if name else None
+
+
+def unwrapped(name: str) -> str:
+    """The agent's own name, for that of a wrapper. Any other name stays."""
+    if not name.startswith(WRAPS):
+        return name
+    own = name.removeprefix(WRAPS)
+    return own if program(own) else own.replace(_SLASH, "/", 1)
 
 
 def question_to_plugin(agent, params):

@@ -24,6 +24,7 @@ from _cmha.util.masking import (  # noqa: F401
 
 # Where cmha itself keeps passwords for fence agents: to know the place gives nobody the secret
 PLACE_OF_PASSWORDS = "/etc/cmha/fencing"
+MARK_OF_FILES = "#!/bin/sh\n# cmha keeps this, and takes it away again\n"
 
 # Cluster properties whose names Pacemaker 3.0.2 has replaced: it reads the new one, and the old one where the
 # new isn't there; versions before know nothing of the new. Source: lib/common/options.c.
@@ -465,3 +466,8 @@ def masked(value, option=""):
 def is_password_file(value):
     """Whether a value says a file in which cmha keeps a password."""
     return str(value).startswith(f"{PLACE_OF_PASSWORDS}/")
+
+
+def is_secret_file(value: object) -> bool:
+    """Whether a value says such a file that only an agent's wrapper reads. No id has an @."""
+    return is_password_file(value) and "@" in str(value)

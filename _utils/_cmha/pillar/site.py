@@ -11,7 +11,7 @@ import json
 from _cmha.fencing import conflicts as cmha_fence_refusals
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import passwords as cmha_fence_passwords
-from _cmha.fencing import protection
+from _cmha.fencing import protection, secret_files
 from _cmha.fencing import sbd as cmha_sbd
 from _cmha.fencing import short_form as cmha_fence_short
 from _cmha.pacemaker import fence_agents
@@ -501,7 +501,7 @@ def _pacemaker(pair, allowed, check_cib, at):
     primitives = cmha_fence_passwords.in_files(
         pacemaker["primitives"], pacemaker["templates"], pair["fencing"]["devices"]
     )
-    return {**pacemaker, "primitives": primitives}
+    return secret_files.in_files({**pacemaker, "primitives": primitives})
 
 
 def _refuse_mistyped(primitives, at):

@@ -541,17 +541,16 @@ def test_what_is_doubtful_about_fencing_may_be_ignored(judge, facts, ignored):
         ("fence_x", {"password": "lrm://"}, False),
         ("external/ipmi", {"passwd": "secret"}, True),
         ("external/ipmi", {"passwd": "/etc/x", "passwd_method": "file"}, False),
-        ("external/riloe", {"ilo_password": "secret"}, False),  # it can't read a file
+        ("external/riloe", {"ilo_password": "secret"}, True),
     ],
 )
-def test_a_password_that_a_template_puts_into_the_cib_is_told(judge, facts, agent, params, is_open):
-    """Who reads one from a file has a file of its own; a template is for several."""
-    params = {**params, "pcmk_delay_max": "10s"}
-    pacemaker = {
-        "templates": {"t": {"agent": f"stonith:{agent}", "params": params}},
-        "primitives": {"f": "@t"},
+def test_a_password_that_a_set_puts_into_the_cib_is_told(judge, facts, agent, params, is_open):
+    device = {
+        "agent": f"stonith:{agent}",
+        "params": {"pcmk_delay_max": "10s"},
+        "params_sets": {"login": {"score": 1, "values": params}},
     }
-    _, warnings = judge(facts, with_("pairs:cms:pacemaker", pacemaker))
+    _, warnings = judge(facts, with_("pairs:cms:pacemaker:primitives:f", device))
     told = [each for each in warnings if each.startswith("the password of f is in the CIB")]
     assert len(told) == int(is_open)
     assert "secret" not in str(warnings)

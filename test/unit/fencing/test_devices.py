@@ -185,7 +185,7 @@ def test_an_agent_of_cluster_glue_reads_the_password_itself(declared, files, age
 
 
 @pytest.mark.parametrize(
-    "params", [{"passwd": PASSWORD, "passwd_method": "param"}, {"passwd_method": "env"}]
+    "params", [{"passwd": "/root/x", "passwd_method": "file"}, {"passwd_method": "env"}]
 )
 def test_who_says_how_the_password_is_passed_is_taken_at_his_word(declared, files, params):
     of_glue = {**IPMI, "agent": "external/ipmi", "params": params}
@@ -194,11 +194,10 @@ def test_who_says_how_the_password_is_passed_is_taken_at_his_word(declared, file
     assert files.passwords(with_(OF_CMS, of_glue), "cms1") == []
 
 
-def test_an_agent_that_reads_no_program_keeps_its_parameter(declared, files):
-    of_glue = {**IPMI, "agent": "external/vcenter"}
-    params = declared(of_glue)["primitives"]["fence-cms1"]["params"]
-    assert (params["password"], "password_script" in params) == (PASSWORD, False)
-    assert files.passwords(with_(OF_CMS, of_glue), "cms1") == []
+def test_an_agent_that_reads_no_program_keeps_its_parameter(declared):
+    params = declared({**IPMI, "agent": "external/vcenter"})["primitives"]["fence-cms1"]["params"]
+    assert params["password"] == "/etc/cmha/fencing/fence-cms1@password"
+    assert "password_script" not in params
 
 
 def test_a_pair_adds_to_what_its_site_says_of_a_device(cms):

@@ -185,6 +185,7 @@ def test_the_cib_keeps_its_key_until_both_files_are_written(monkeypatch):
 
     for files in ({FILE: old}, {FILE: old, KEY_FILE: key["content"]}, {FILE: program["content"]}):
         assert apply(files)["fence-cms1"]["params"]["hexadecimal_kg"] == KEY
-        assert passwords.is_told(key, apply(files))
+        assert passwords.is_told(key, {"primitives": apply(files)})
     after = apply({FILE: program["content"], KEY_FILE: key["content"]})
-    assert (after, passwords.is_told(key, after)) == ({"fence-cms1": declared}, False)
+    assert after == {"fence-cms1": declared}
+    assert not passwords.is_told(key, {"primitives": after})

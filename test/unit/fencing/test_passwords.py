@@ -162,8 +162,6 @@ LONG = {"agent": "stonith:fence_x", "params": {"ip": "x", "password": "of the pa
             {"passwd": "/etc/cmha/fencing/pdu.fence.password", "passwd_method": "file"},
             "pdu.fence.password",
         ),
-        ("pdu", "external/riloe", "ilo_password", None, None),
-        ("pdu", "apcmaster", "password", None, None),
     ],
 )
 def test_a_device_in_full_reads_its_password_from_a_file_too(  # noqa: PLR0917
@@ -172,11 +170,9 @@ def test_a_device_in_full_reads_its_password_from_a_file_too(  # noqa: PLR0917
     primitive = {"agent": f"stonith:{agent}", "params": {"x": "1", param: PASSWORD}}
     pillar = with_("pairs:cms:pacemaker", {"primitives": {device: primitive}})
     params = site_model(pillar)["pairs"][0]["pacemaker"]["primitives"][device]["params"]
-    assert params == {"x": "1", **(told or {param: PASSWORD})}
+    assert params == {"x": "1", **told}
     kept = files.passwords(pillar, "cms1")
-    assert [(each["file"], each["password"]) for each in kept] == (
-        [(file, PASSWORD)] if file else []
-    )
+    assert [(each["file"], each["password"]) for each in kept] == [(file, PASSWORD)]
     assert all(files.is_ours(each["file"], each["content"]) for each in kept)
 
 
@@ -217,28 +213,13 @@ def of_a_template(in_template, in_device):
     return pillar
 
 
-def test_the_own_password_of_a_device_of_a_template_is_in_a_file(files, site_model, pure):
+def test_the_own_password_of_a_device_of_a_template_is_in_a_file(files, site_model):
     pillar = of_a_template({"username": "fencer"}, {"password": "its own"})
     pair = site_model(pillar)["pairs"][0]
     assert "its own" not in str(pair)
-    assert pure("fencing.devices").open_passwords(pair) == []
     told = pair["pacemaker"]["primitives"]["second"]["params"]["ipmitool_path"]
     (kept,) = (each for each in files.passwords(pillar, "cms1") if each["device"] == "second")
     assert (told, kept["password"]) == (f"{files.place()}/{kept['file']}", "its own")
-
-
-@pytest.mark.parametrize(
-    ("agent", "params", "is_open"),
-    [
-        ("fence_x", {"password": "x"}, True),
-        ("fence_x", {"password_script": "/root/x"}, False),
-        ("fence_x", {"password_script": "/root/x", "password": "x"}, True),
-        ("external/ipmi", {"passwd": "x", "passwd_method": "param"}, True),
-        ("external/ipmi", {"passwd": "/root/x", "passwd_method": "file"}, False),
-    ],
-)
-def test_which_passwords_are_told_to_pacemaker(files, agent, params, is_open):
-    assert files.is_open(f"stonith:{agent}", params) is is_open
 
 
 def test_a_template_may_say_where_the_password_is(files):

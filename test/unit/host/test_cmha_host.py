@@ -741,7 +741,7 @@ def test_a_plan_is_made_from_what_is_declared(host, there):
     ((_, declared, *_, serves),) = (each for each in there.asked if each[0] == "crm_change.plan")
     assert serves == "cloudera-scm-server"
     assert (declared["absent"], declared["purge"]) == ({"primitives": ["old"]}, ["tags"])
-    assert declared["primitives"]["fence"]["params"]["secret_key"] == PASSWORD
+    assert declared["primitives"]["fence"]["params"]["secret_key"].endswith("/fence@secret_key")
 
 
 def test_whoever_ignores_the_failover_may_keep_the_service_from_starting(host, there):
@@ -815,6 +815,8 @@ def test_a_master_that_gives_no_pillar_is_one_line_and_hides_nothing(host, there
 def test_no_answer_holds_a_secret(host, there):
     """The plan's own paths are masked by ``crm.plan``."""
     there.says["crm.query"] = CIB
+    ordinary = {"agent": "ocf:heartbeat:mysql", "params": {"test_passwd": PASSWORD}}
+    there.pillar["pacemaker"] = {"primitives": {"db": ordinary}}
     answers = [
         host.fitness(),
         host.health(),

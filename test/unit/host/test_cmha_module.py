@@ -111,11 +111,12 @@ def test_where_pacemaker_counts_votes_one_host_alone_goes_on(cmha, corosync, sai
 
 
 def test_secrets_are_masked_unless_asked_for(cmha):
-    minion = cmha("cms1", with_("pairs:cms:pacemaker:primitives:fence", FENCE))
-    params = minion.formula_map.declared()["primitives"]["fence"]["params"]
+    ordinary = {**FENCE, "agent": "ocf:site:backup"}
+    minion = cmha("cms1", with_("pairs:cms:pacemaker:primitives:backup", ordinary))
+    params = minion.formula_map.declared()["primitives"]["backup"]["params"]
     assert params == {"secret_key": "********", "ip": "10.0.0.9"}
     assert (
-        minion.formula_map.declared(secrets=True)["primitives"]["fence"]["params"]
+        minion.formula_map.declared(secrets=True)["primitives"]["backup"]["params"]
         == FENCE["params"]
     )
 

@@ -1,6 +1,7 @@
 """Plan a change of Pacemaker's configuration, and make it in one transaction."""
 
 import functools
+import os
 from pathlib import Path
 
 from salt.exceptions import CommandExecutionError
@@ -10,7 +11,7 @@ from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import declaration as cib_declared
 from _cmha.cib import document as cib_document
 from _cmha.cib import first_start
-from _cmha.fencing import in_cib, passwords
+from _cmha.fencing import in_cib, passwords, secret_files
 from _cmha.host.configuration import crm_refusals, crm_transaction, formula_map
 from _cmha.host.dunders import __grains__, __pillar__
 from _cmha.host.pacemaker import crm, crm_scheduler
@@ -70,7 +71,7 @@ def apply(declared=None, absent=None, purge=None, nodes=None, serves=None):
     Source: ``cibadmin(8)``, ``crm_diff(8)``, ``crm_verify(8)``.
     """
     declared, absent, purge = _wanted(declared, absent, purge)
-    wanted = _with_stored_passwords(declared), absent, purge
+    wanted = _with_stored_secrets(_with_stored_passwords(declared)), absent, purge
     look = functools.partial(_live_difference, wanted, nodes)
     return {"changes": crm_transaction.carried_out(look, wanted[0], serves)}
 
@@ -96,6 +97,13 @@ def _with_stored_passwords(declared):
         for name, each in primitives.items()
     }
     return {**declared, "primitives": usable} if usable else declared
+
+
+def _with_stored_secrets(declared):
+    if not secret_files.has_files(mapping(declared)):
+        return declared
+    present = cib_configuration.model(crm.query_live(), secret_files.SECTIONS)
+    return secret_files.as_stored(declared, present, os.path.isfile)
 
 
 def _params_in_pillar(device):

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import glob
 from typing import Any
 
 from _cmha.cib import configuration
 from _cmha.fencing import manual, sbd, stop_timeout
 from _cmha.host.corosync import device_address
 from _cmha.host.sbd import cmha_sbd
+from _cmha.pacemaker import fence_agents
 from _cmha.util.mappings import overlaid
 
 Pair = dict[str, Any]
@@ -44,6 +46,11 @@ def with_settings(pair: Pair, node: dict[str, Any], xml: str) -> Pair:
         "sbd_is_over": is_over,
         "sbd_can_go": is_over and not is_counted_on,
     }
+
+
+def list_wrappers() -> list[str]:
+    """The paths of the fence agents' wrappers on this host."""
+    return sorted(glob.glob(f"{fence_agents.DIRECTORY}/{fence_agents.WRAPS}*"))
 
 
 def _for_host(

@@ -150,6 +150,7 @@ def mapping(defaults, platforms, pillar=None, gets_key=False):
         "fence_devices": devices,
         "fence_delays": cmha_fencing.delays(devices),
         "fence_passwords": cmha_fence_passwords.place(),
+        "fence_wrappers": fencing_map.list_wrappers(),
         "sbd_settings": os.path.join(os.path.dirname(platform["defaults_file"]), "sbd"),
         "sbd_files": fencing_map.SBD_FILES,
         "wants_certificate": quorum_device.wants_certificate(pair),

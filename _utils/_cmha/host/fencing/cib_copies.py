@@ -33,8 +33,8 @@ def remove(copies: list[Path]) -> None:
 def has_password(xml: str, kept: list[dict[str, Any]]) -> bool:
     if not any(f'name="{each["param"]}"' in xml for each in kept):
         return False
-    primitives = configuration.model(xml, ["primitives"])["primitives"]
-    return any(passwords.is_told(each, primitives) for each in kept)
+    sections = configuration.model(xml, ["primitives", "templates"])
+    return any(passwords.is_told(each, sections) for each in kept)
 
 
 def _file_has_password(path: Path, kept: list[dict[str, Any]]) -> bool:

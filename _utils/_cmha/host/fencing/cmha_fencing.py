@@ -17,8 +17,8 @@ from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import packages as cmha_fence_packages
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.fencing import sbd as fencing_sbd
-from _cmha.fencing import stop_timeout
-from _cmha.host.configuration import crm_change
+from _cmha.fencing import secret_files, stop_timeout
+from _cmha.host.configuration import crm_change, fencing_map
 from _cmha.host.corosync import cmha_corosync
 from _cmha.host.dunders import __grains__, __pillar__
 from _cmha.host.fencing import cib_copies, fencer_environment
@@ -41,8 +41,7 @@ _SAYS_OFF = re.compile(r"^Status: OFF$", re.MULTILINE)
 # What the fencer says after its devices, in words that have changed; and its own device
 _COUNTED = re.compile(r"(?:no|\d+) (?:fence |fencing )?devices? found", re.IGNORECASE)
 _OF_A_WATCHDOG = "watchdog"
-# Pacemaker's program for agents of cluster-glue, and what it says when one fails: no more than that
-_CALLS_PLUGINS = "fence_legacy"
+# What Pacemaker's program for agents of cluster-glue says when one fails: no more than that
 _SAYS_NO = re.compile(r"failed: .* ?\d+$")
 _MODE = 0o700  # of the directory that has the passwords
 # Pacemaker's versions: that knows pcmk_delay_base; that prefers plug to port, where an agent knows both
@@ -259,7 +258,7 @@ def ask(  # noqa: PLR0917
         return _answer(
             None, _cannot_fence(f"{agent} wasn't tested: cmha can't run that kind of agent")
         )
-    path = salt.utils.path.which(program or _CALLS_PLUGINS)
+    path = salt.utils.path.which(program or fence_agents.CALLS_PLUGINS)
     if path is None:
         return _answer(False, _there_is_no(program or plugin))
     known = list(crm_agents.parameters(agent) or {})
@@ -268,7 +267,11 @@ def ask(  # noqa: PLR0917
         return _answer(False, _two_plugs(params, twice))
     of_sbd = cmha_sbd.environment() if fencing_sbd.writes_to_disk(agent) else {}
     env = {**fencer_environment.read(__grains__.get("init")), **of_sbd, **_AS_PACEMAKER}
-    with _with_passwords(params, device) as tried:
+    if any(map(cib_values.is_secret_file, params.values())):
+        path = secret_files.wrapper_path(agent)
+    with _with_passwords(path, params, device) as (path, tried):
+        if not os.path.exists(path):
+            return _answer(False, _there_is_no_wrapper(path))
         if program:
             actions = crm_agents.actions(agent)
             question = fence_agents.question(tried, target, known, actions, _takes())
@@ -304,7 +307,7 @@ def strangers(devices, has_plugins=True):
 
 
 def _unsupported_plugins(devices):
-    if all(map(salt.utils.path.which, (_CALLS_PLUGINS, "stonith"))):
+    if all(map(salt.utils.path.which, (fence_agents.CALLS_PLUGINS, "stonith"))):
         return []  # somebody has brought them
     plugin = fence_agents.plugin
     return [
@@ -326,6 +329,13 @@ def _there_is_no(agent):
     advice = f"{question} Otherwise, {advice}" if question else advice
     return Finding(
         "fence-agent-missing", WARNING, f"the fence agent {agent} isn't installed", advice
+    )
+
+
+def _there_is_no_wrapper(path: str) -> Finding:
+    return _cannot_fence(
+        f"{path}, which gives the fence agent its secrets, is missing",
+        "run the orchestration, with the device's secrets in pillar",
     )
 
 
@@ -496,9 +506,9 @@ def unkept_passwords():
     wanted = _passwords()
     strangers = _strangers({kept["file"] for kept in wanted})
     if strangers:
-        in_use = cmha_fence_passwords.in_use(_primitives())
+        in_use = cmha_fence_passwords.in_use(crm.query())
         strangers = [name for name in strangers if name not in in_use]
-    return [*(kept["file"] for kept in wanted if not _has(kept)), *strangers]
+    return [*dict.fromkeys(kept["file"] for kept in wanted if not _has(kept)), *strangers]
 
 
 def missing_passwords():
@@ -558,17 +568,20 @@ def _passwords():
 
 
 @contextlib.contextmanager
-def _with_passwords(params, device):
-    """The parameters with which a device is tried: pillar's passwords come from files, as they will."""
+def _with_passwords(program, params, device):
+    """The program and the parameters with which a device is tried: pillar's passwords come from files, as
+    they will."""
+    wanted = {_path(kept["file"]): kept for kept in _passwords()} if device else {}
     with contextlib.ExitStack() as files:
-        tried = dict(params)
-        for kept in _passwords():
-            path = _path(kept["file"])
-            for name in params:
-                if kept["device"] == device and params[name] == path:
-                    tried[name] = private_file.beside(path, *_to_write(kept))
-                    files.callback(os.unlink, tried[name])
-        yield tried
+
+        def draft(value):
+            if value not in wanted:
+                return value
+            path = private_file.beside(value, *_to_write(wanted[value]))
+            files.callback(os.unlink, path)
+            return path
+
+        yield draft(program), {name: draft(value) for name, value in params.items()}
 
 
 def _path(name):
@@ -580,7 +593,8 @@ def _strangers(wanted):
     try:
         there = os.listdir(cmha_fence_passwords.place())
     except (FileNotFoundError, NotADirectoryError):
-        return []
+        there = []
+    there += fencing_map.list_wrappers()
     return sorted(name for name in set(there) - wanted if _is_ours(name))
 
 

@@ -13,7 +13,7 @@ from _cmha.fencing import passwords
 from _cmha.host.fencing import cmha_fencing
 from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded
-from _cmha.pacemaker import fence_agents
+from _cmha.pacemaker import fence_agents, values
 from _cmha.util import refused_logins
 from _cmha.util.findings import WARNING, Finding
 
@@ -84,7 +84,8 @@ def _last_start(cib: str, name: str, target: str) -> int:
 
 def _stamps_of_password_files(params: Mapping[str, Any]) -> list[tuple[int, int]]:
     stamps = []
-    for name in (*passwords.reading(), passwords.KEY):
+    of_wrapper = [name for name, value in params.items() if values.is_secret_file(value)]
+    for name in (*passwords.reading(), passwords.KEY, *of_wrapper):
         with contextlib.suppress(OSError):
             about = os.stat(str(params.get(name, "")))
             stamps.append((about.st_ino, about.st_mtime_ns))

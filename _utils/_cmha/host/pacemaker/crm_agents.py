@@ -8,7 +8,7 @@ from _cmha.cib import configuration as cib_configuration
 from _cmha.host.dunders import __context__
 from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded
-from _cmha.pacemaker import agent_metadata
+from _cmha.pacemaker import agent_metadata, values
 
 log = logging.getLogger(__name__)
 
@@ -119,14 +119,16 @@ def _touched(changes):
 
 
 def _given(primitive):
-    """Its parameters by name; without a value where that depends on a rule."""
+    """Its parameters by name; without a value where that depends on a rule, or is in a secret's file."""
     under_rules = {
         name: None
         for each in primitive.get("params_sets", {}).values()
         if isinstance(each, dict)  # else it is another's set
         for name in each.get("values", {})
     }
-    return {**under_rules, **primitive.get("params", {})}
+    own = primitive.get("params", {})
+    in_files = {name: None for name, value in own.items() if values.is_secret_file(value)}
+    return {**under_rules, **own, **in_files}
 
 
 def parameters(agent):
