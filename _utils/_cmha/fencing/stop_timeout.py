@@ -12,7 +12,7 @@ from typing import Any
 
 from _cmha.cib import configuration
 from _cmha.fencing import in_cib
-from _cmha.pacemaker import values
+from _cmha.pacemaker import fence_agents, fence_device, values
 
 _STOP = {"interval": "0s", "timeout": "300s"}
 # A site's own default for all operations is enough from here on
@@ -26,11 +26,11 @@ def declare(pacemaker: dict[str, Any], devices: Collection[str], xml: str) -> di
     ``devices`` are those of the short form."""
     primitives, lacking = dict(pacemaker["primitives"]), list_lacking(xml)
     for name, declared in pacemaker["primitives"].items():
-        there = (
-            configuration.primitive(xml, name) if name in devices or _is_device(declared) else {}
-        )
+        agent = _find_agent(declared, pacemaker["templates"])
+        is_device = name in devices or fence_agents.is_one(agent)
+        there = configuration.primitive(xml, name) if is_device else {}
         is_ours = bool(there) and there.get("operations", {}).get("stop") == _STOP
-        if name in lacking or is_ours or (there is None and _asks_network(name, declared, devices)):
+        if name in lacking or is_ours or (there is None and _asks_network(name, agent, devices)):
             operations = {"stop": [dict(_STOP)], **declared.get("operations", {})}
             primitives[name] = {**declared, "operations": operations}
     return {**pacemaker, "primitives": primitives}
@@ -41,12 +41,15 @@ def is_change_of_it(path: str) -> bool:
     return path.split(":")[2:4] == ["operations", "stop"]
 
 
-def _is_device(primitive: dict[str, Any]) -> bool:
-    return str(primitive.get("agent")).startswith("stonith:")
+def _find_agent(primitive: dict[str, Any], templates: dict[str, Any]) -> str:
+    """A template that has a stop of its own is not looked through: a device's stop would replace that one."""
+    template = fence_device.template(primitive, templates)
+    is_looked_through = bool(template) and "stop" not in template.get("operations", {})
+    return str((template if is_looked_through else primitive).get("agent"))
 
 
-def _asks_network(name: str, primitive: dict[str, Any], devices: Collection[str]) -> bool:
-    return name in devices or primitive["agent"] not in _LOCAL_AGENTS
+def _asks_network(name: str, agent: str, devices: Collection[str]) -> bool:
+    return name in devices or agent not in _LOCAL_AGENTS
 
 
 def list_lacking(xml: str) -> list[str]:

@@ -55,3 +55,14 @@ def test_what_has_no_bmc_needs_no_timeout(agent):
 
 def test_a_device_that_pillar_declares_in_full_gets_it_too_and_none_is_added():
     assert stop_timeout.declare(declared(), ["fence-b"], configuration.empty()) == declared("300s")
+
+
+@pytest.mark.parametrize(("of_template", "own"), [(None, "300s"), ("900s", None), ("300s", None)])
+def test_a_device_of_a_template_has_its_timeout_after_one_run(of_template, own):
+    sections = {"templates": declared(of_template)["primitives"], "primitives": {"b": "@fence-a"}}
+    checked = declaration.check(sections)
+    first = stop_timeout.declare(checked, [], configuration.empty())
+    xml = configuration.difference(configuration.empty(), first)["xml"]
+    operations = configuration.model(xml)["primitives"]["b"].get("operations", {})
+    assert operations.get("stop", {}).get("timeout") == own
+    assert configuration.difference(xml, stop_timeout.declare(checked, [], xml))["changes"] == {}
