@@ -175,6 +175,16 @@ def in_files(primitives, templates, short=()):
     return told
 
 
+def list_shown_by_ipmitool(templates: dict) -> list[str]:
+    """The templates whose password a wrapper gives to an agent that puts it on ipmitool's command line."""
+    return [
+        name
+        for name, each in templates.items()
+        if _CALLS_IPMITOOL.fullmatch(str(each.get("agent")))
+        and not {"password", "passwd"}.isdisjoint(mapping(each.get("params")))
+    ]
+
+
 def _with_file_of_key(device: str, primitive: dict) -> dict:
     params = primitive["params"]
     if not is_there(params.get(_TOOL)) or not _has_key(params):
