@@ -2,11 +2,12 @@
 
     make bench-commands            alone; make bench runs it too. SIZES=1 leaves the large site out
 
-A command's floor is Salt's start, and one job that does what Pacemaker and the service need for it. If it asks no
-host, its floor is a salt-run that does nothing. The aim is twice the floor.
+A command's floor is Salt's start, and one job that does what Pacemaker and the service need for it. If it
+asks no host, its floor is a salt-run that does nothing. The aim is twice the floor.
 
-The site of size 10 has ten times the usual resources, and ten times a usual year's history. Medians of RUNS runs,
-by turns; the default is 3. Actions run once, unless RUNS is set. They go to bench.json (or $CMHA_BENCH), too.
+The site of size 10 has ten times the usual resources, and ten times a usual year's history. Figures are
+medians of RUNS runs, by turns; the default is 3. Actions run once, unless RUNS is set. They go to bench.json
+(or $CMHA_BENCH), too.
 """
 
 import json

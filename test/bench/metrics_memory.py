@@ -2,9 +2,9 @@
 
     make bench                     after the other tables; RUNS=500
 
-A real, unchanged salt-master with the manual's schedule, but without the minute between two runs; and one site
-of simulated minions, see sites.py. Memory is the proportional set size of the master's lasting processes, after
-20 runs and at five later points. To bench.json (or $CMHA_BENCH) goes ``metrics_memory``.
+A real, unchanged salt-master with the manual's schedule, but without the minute between two runs; and one
+site of simulated minions, see sites.py. Memory is the proportional set size of the master's lasting
+processes, after 20 runs and at five later points. The figures go to bench.json (or $CMHA_BENCH), too.
 """
 
 import os
@@ -41,9 +41,8 @@ def main():
     mib = {}
     with tempfile.TemporaryDirectory(prefix="cmha-bench-metrics-") as directory:
         settings = {"schedule": to_schedule(f"{directory}/cmha.prom"), "loop_interval": 1}
-        master = Master(directory, [Site(0)], quick=False, **settings)
-        master.run("saltutil.sync_all").check_returncode()
-        with master:
+        with Master(directory, [Site(0)], quick=False, **settings) as master:
+            master.run("saltutil.sync_all").check_returncode()
             for runs in (20, *range(RUNS // POINTS, RUNS + 1, RUNS // POINTS)):
                 mib[runs] = measure_until(master, runs)
                 print(f"salt-master after {runs} runs of cmha.metrics: {mib[runs]} MiB", flush=True)
