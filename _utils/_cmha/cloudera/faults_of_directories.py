@@ -27,20 +27,26 @@ _FOR_A_DISK = (
 
 
 def disk_of_its_own(host: Host) -> Iterator[Fault]:
-    """Hosts may name one LUN differently. A directory that Pacemaker mounts counts too."""
+    """Two names may be those of one disk that has no identifier. A directory that Pacemaker mounts counts too."""
     for path, each in host.needs["directories"].items():
         if (disk := each.get("disk")) and disk["point"] in (path, each["real"]):
             yield _in_fstab(host.name, path, disk)
 
 
 def same_disk(host: Host, peer: Host) -> Iterator[Fault]:
-    """A disk that a link or a bind mount leads to may be a local one, unless both hosts name it alike."""
-    others = [
-        disk["device"] for it in peer.needs["directories"].values() if (disk := it.get("disk"))
-    ]
+    """A disk that a link or a bind mount leads to may be a local one, unless both hosts name it alike, or
+    it is one LUN."""
+    others = [disk for it in peer.needs["directories"].values() if (disk := it.get("disk"))]
     for path, each in host.needs["directories"].items():
-        if (disk := each.get("disk")) and disk["device"] in others:
+        if not (disk := each.get("disk")):
+            continue
+        aliases = [it["device"] for it in others if "lun" in it and it["lun"] == disk.get("lun")]
+        if any(it["device"] == disk["device"] for it in others):
             yield _in_fstab(f"{host.name} and on {peer.name}", path, disk)
+        elif aliases:
+            fault = _in_fstab(host.name, path, disk)
+            text = f"{fault.text}, and /etc/fstab on {peer.name} mounts the same disk as {aliases[0]}"
+            yield fault._replace(text=text)
 
 
 def _in_fstab(hosts: str, path: str, disk: Disk) -> Fault:

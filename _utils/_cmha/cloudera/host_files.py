@@ -15,6 +15,7 @@ import time
 from dataclasses import dataclass
 from typing import Any
 
+from _cmha.cloudera import luns
 from _cmha.cloudera.disks import Disks
 from _cmha.util import mounts, programs, regular_file, x509
 from _cmha.util.deadline import call_within
@@ -108,6 +109,8 @@ class HostFiles:
         if (entry := disks.find(path)) is None:
             return self._inspect(path, is_quick)
         disk = {"point": entry.point, "device": entry.device, "kind": entry.kind}
+        if lun := luns.identify(self.root, entry.device):
+            disk["lun"] = lun
         if disks.is_mounted_by_access(path):
             return {**unseen_directory(path, None), "unmounted": entry.point, "disk": disk}
         return {**self._inspect(path, is_quick), "disk": disk}

@@ -37,7 +37,7 @@ MovedName = TypedDict(
     "MovedName",
     {"name": str, "used": list[str], "named": list[str], "has_one_address": Lately[bool]},
 )
-Disk = TypedDict("Disk", {"point": str, "device": str, "kind": str})
+Disk = TypedDict("Disk", {"point": str, "device": str, "kind": str, "lun": Lately[str]})
 Entry = TypedDict("Entry", {"inode": str, "changed": Time})
 Driver = TypedDict("Driver", {"path": str, "fault": Optional[str], "loads": Lately[bool]})
 Java = TypedDict("Java", {"home": Optional[str], "found": bool, "majors": list[str]})

@@ -2,6 +2,7 @@
 # ruff: noqa: F811 (the fixture is imported)
 
 import os
+from functools import partial
 
 import pytest
 from cloudera_host import AGENT_STATE, SERVER_STATE, world  # noqa: F401 (a fixture)
@@ -60,6 +61,98 @@ def test_preflight_refuses_a_disk_behind_a_link(world):
     assert warned_hosts(
         world, with_fstab("UUID=1 /lun xfs rw\n"), link_to("/lun/cm"), severity="error"
     )
+
+
+WWID, OTHER_WWID = "naa.600a098038303053453f463045727a6f", "naa.600a098038303053453f463045727a70"
+
+
+def plug(host, name, *links, below=(), **files):
+    """A block device, as sysfs and udev show it. In the name of a file, _ stands for a slash."""
+    directory = host.root / "sys/devices" / name
+    directory.mkdir(parents=True)
+    for file, text in files.items():
+        host.write(f"/sys/devices/{name}/{file.replace('_', '/')}", f"{text}\n")
+    host.write(f"/dev/{directory.name}", "")
+    targets = {
+        f"sys/class/block/{directory.name}": directory,
+        **{f"dev/{each}": host.root / "dev" / directory.name for each in links},
+        **{f"sys/devices/{name}/slaves/{it}": host.root / "sys/class/block" / it for it in below},
+    }
+    for path, target in targets.items():
+        (host.root / path).parent.mkdir(parents=True, exist_ok=True)
+        (host.root / path).symlink_to(target)
+
+
+def whole(host, link, wwid=WWID, vendor="NETAPP  "):
+    plug(host, "sdb", link, device_wwid=wwid, device_vendor=vendor)
+
+
+def multipath(host, link):
+    for path in ("sdc", "sdd"):
+        plug(host, path, device_wwid=WWID, device_vendor="NETAPP  ")
+    plug(host, "dm-0", link, below=["sdc", "sdd"], dm_uuid=f"mpath-3{WWID[4:]}")
+
+
+def partition(host, link, number=1):
+    whole(host, "whole")
+    plug(host, f"sdb/sdb{number}", link, partition=number)
+
+
+def partition_of_multipath(host, link):
+    multipath(host, "whole")
+    plug(host, "dm-1", link, below=["dm-0"], dm_uuid=f"part1-mpath-3{WWID[4:]}")
+
+
+def volume(host, link, uuid="LVM-a", **disk):
+    whole(host, "whole", **disk)
+    plug(host, "dm-2", link, below=["sdb"], dm_uuid=uuid)
+
+
+def under_two_names(on_active, on_standby):
+    """Each host has mounted its disk, and both show the same files."""
+
+    def change(active, other):
+        with_fstab(LUN, LUN.replace("/dev/mapper/lun", 'UUID="1"'))(active, other)
+        other.add(MOUNTS, f"2 1 8:2 / {SERVER_STATE} rw - ext4 /dev/sdb rw\n")
+        other.show()
+        on_active(active, "mapper/lun")
+        on_standby(other, "disk/by-uuid/1")
+
+    return change
+
+
+ONE_DISK = {
+    "a whole LUN": (whole, whole),
+    "multipath on one host": (multipath, whole),
+    "a partition": (partition_of_multipath, partition),
+    "a logical volume": (volume, volume),
+}
+MAYBE_TWO_DISKS = {
+    "a copy of a LUN": (whole, partial(whole, wwid=OTHER_WWID)),
+    "two partitions": (partition, partial(partition, number=2)),
+    "two logical volumes": (volume, partial(volume, uuid="LVM-b")),
+    "a copy of a logical volume": (volume, partial(volume, wwid=OTHER_WWID)),
+    "clones on VMware": [partial(whole, wwid=f"naa.6000c29{'1' * 25}", vendor="VMware  ")] * 2,
+    "clones on Hyper-V": [partial(whole, wwid=f"naa.60022480{'1' * 24}", vendor="Msft    ")] * 2,
+    "clones with LVM": [partial(volume, vendor="QEMU    ")] * 2,
+    "an identifier that is only a name": [partial(whole, wwid="t10.Google PersistentDisk cm")] * 2,
+    "no identifier": [lambda host, link: plug(host, "vdb", link)] * 2,
+    "no such device": [lambda *_: None] * 2,
+}
+
+
+@pytest.mark.parametrize("case", ONE_DISK)
+def test_one_lun_under_two_names_is_refused_and_makes_a_pair_poor(world, case):
+    assert "a" in warned_hosts(world, under_two_names(*ONE_DISK[case]), severity="error")
+    report = world.status_after("server", [])
+    (found,) = report["fitness"]["b"]["findings"]
+    assert (report["health"], found["code"]) == ("poor", "disk-in-fstab")
+    assert ("/dev/mapper/lun" in found["text"], "UUID=" in found["text"]) == (True, True)
+
+
+@pytest.mark.parametrize("case", MAYBE_TWO_DISKS)
+def test_disks_that_may_be_two_only_warn(world, case):
+    assert warned_hosts(world, under_two_names(*MAYBE_TWO_DISKS[case])) == ["a", "b"]
 
 
 def test_preflight_warns_of_an_old_line_for_a_disk_that_pacemaker_mounts(world):
