@@ -6,7 +6,8 @@ begins with ``version=1``.
 ``cmha-served``
     What the service last served with: ``cloudera``, its version, and ``upgrading=1`` until a newer version
     has served; ``db-type``, ``db-servers`` and ``db-name``; and for each directory ``shared=`` or
-    ``local=``, with its path, its source or its node, its inode and its time of change.
+    ``local=``, with its path, its source or its node, its inode and its time of change. On a disk that the
+    host mounts by itself, two more fields follow: ``local`` if it has data, or else ``empty``; and the node.
 ``cmha-meant``
     The same for a start that a person has asked for, until that start has served.
 ``cmha-stopped``

@@ -100,10 +100,10 @@ list_directories() {
     [ ! -x "$ROLES_AGENT" ] || timeout "$TOOL_SECONDS" "$ROLES_AGENT" directories
 }
 
-# Prints shared=, local= or empty=, and the path, the place, the inode and the time of change. Fails where the
-# directory doesn't answer.
+# Prints shared=, local= or empty=, and the path, the place, the inode and the time of change. On a disk that this
+# host mounts by itself, local or empty and the node follow. Fails where the directory doesn't answer.
 describe_directory() {
-    local path="$1" seen real kind place
+    local path="$1" seen real kind place owner=''
     [ -n "$path" ] || return
     seen=$(timeout -s KILL 2 stat -L -c '%i %Z' "$path/" 2>&1) || case $seen in
         *'No such file'*) seen='0 0' ;;
@@ -113,28 +113,40 @@ describe_directory() {
     # shellcheck disable=SC2046,SC2086 # one word each
     set -- $seen $(find_mount "$real")
     kind=$3 place=$4
-    if [ "$kind" = disk ] && is_mounted_by_cluster "$real"; then
-        kind=own
+    if is_mounted_by_cluster "$real"; then
+        [ "$kind" != disk ] || kind=own
+    elif [ "$5" = by-host ]; then
+        owner=",$(weigh "$path"),$(encode "$NODE")"
     fi
     case $kind in
-        own) say "shared=$(encode "$path"),$(encode "$place"),$1,$2" ;;
+        own) say "shared=$(encode "$path"),$(encode "$place"),$1,$2$owner" ;;
         unstable) say "shared=$(encode "$path"),$(encode "$place"),0,$2" ;;
-        disk) say "$(weigh "$path")=$(encode "$path"),$(encode "$NODE"),$1,$2" ;;
+        disk) say "$(weigh "$path")=$(encode "$path"),$(encode "$NODE"),$1,$2$owner" ;;
         *) say "$(weigh "$path")=$(encode "$path"),$(encode "$NODE"),0,$2" ;; # clones of one image have the same inodes
     esac
 } 2>/dev/null
 
 # Of the mount that holds the real path $1, as _cmha/cloudera/host_files.py judges it: own, if it is the directory's
 # or a file server's; unstable, if its inodes differ between hosts; or else system or disk. Then where that path is.
+# Then by-host, if it is on a disk's own file system that this host mounts by itself, also behind a bind mount.
 find_mount() {
     real=$1 awk '
+        BEGIN {
+            while ((getline <"/etc/fstab") > 0) {
+                sub(/\/+$/, "", $2)
+                is_automatic = $4 !~ /(^|,)noauto(,|$)/ || $4 ~ /x-systemd\.automount/
+                if ($1 !~ /^#/ && is_automatic && $4 !~ /(^|,)r?bind(,|$)/) in_fstab[$2]
+            }
+        }
         {
             point = $5
             gsub(/\\040/, " ", point)
             for (dash = 7; dash < NF && $dash != "-"; dash++);
+            tree = $3 ($4 == "/" ? "" : $4) "/" # the device, and the part of it that is mounted
+            if (($5 == "/" || $5 in in_fstab) && $(dash + 1) ~ /^(ext[234]|xfs|btrfs|zfs)$/) of_host[tree]
             holds = point == "/" || index(ENVIRON["real"] "/", point "/") == 1
             if (!holds || $(dash + 1) == "autofs" || length(point) < length(top)) next
-            top = point; type = $(dash + 1); source = $(dash + 2) ($4 == "/" ? "" : $4)
+            top = point; top_tree = tree; type = $(dash + 1); source = $(dash + 2) ($4 == "/" ? "" : $4)
         }
         END {
             is_remote = top != "/" && type ~ /^(fuse\.)?(nfs4?|efs|cifs|smb3|ceph|gfs2|ocfs2|gpfs|lustre|glusterfs|beegfs|sshfs|virtiofs)$/
@@ -142,7 +154,8 @@ find_mount() {
             else kind = top ~ /^\/(etc|home|opt|usr|usr\/local|var|var\/lib)?$/ ? "system" : "disk"
             below = substr(ENVIRON["real"], length(top) + 1)
             gsub(/ /, "\\040", below)
-            print kind, source below
+            for (tree in of_host) if (index(top_tree, tree) == 1) mounted = "by-host"
+            print kind, source below, mounted
         }
     ' /proc/self/mountinfo
 }

@@ -162,15 +162,17 @@ are_two_servers() { # one server may have several names
 }
 
 compare_directory() { # with the record's word $1
-    local kind="${1%%=*}" path place inode changed own own_place own_inode own_changed
+    local kind="${1%%=*}" path place inode changed weight node own own_place own_inode own_changed own_node
     # shellcheck disable=SC2046 # one word each
     set -- $(say "${1#*=}" | tr , ' ')
-    path=$(decode "$1") place=$2 inode=$3 changed=$4
+    path=$(decode "$1") place=$2 inode=$3 changed=$4 weight=$5 node=$6
     may_look_into "$path" && own=$(describe_directory "$path") || return 0
     # shellcheck disable=SC2046 # one word each
     set -- $(say "${own#*=}" | tr , ' ')
-    own_place=$2 own_inode=$3 own_changed=$4
-    if [ "$own_place" = "$place" ]; then
+    own_place=$2 own_inode=$3 own_changed=$4 own_node=$6
+    if [ "$weight" = local ] && are_two "$node" "$own_node"; then
+        kind=local inode=0 # the disks of two hosts, though clones have the same names and inodes
+    elif [ "$own_place" = "$place" ]; then
         return
     fi
     case $kind-${own%%=*} in
@@ -186,7 +188,7 @@ compare_directory() { # with the record's word $1
             ;;
         *)
             is_same_inode "$inode" "$own_inode" ||
-                say "local data|$path|the data in $path are on a local disk of $(decode "$place"), which $NODE doesn't use"
+                say "local data|$path|the data in $path are on a local disk of $(decode "${node:-$place}"), which $NODE doesn't use"
             ;;
     esac
 }
@@ -280,5 +282,5 @@ write_served() { # unless only times have changed: each change of the CIB makes 
 
 without_times() {
     # shellcheck disable=SC2086 # one word each
-    printf '%s\n' $1 | sed -E '/^(shared|local)=/ s/,[0-9]+$//' | sort
+    printf '%s\n' $1 | sed -E '/^(shared|local)=/ s/,[^,]*//3' | sort
 }
