@@ -5,7 +5,7 @@ service though Pacemaker has it elsewhere; kind ``silent``, when it should answe
 a minute, or for ``started`` seconds while it starts. A service that serves here renews the host's note, see
 ``cmha_served``; a start that fails here is noted too, see ``cmha_failed_start``. Kind ``back``, when it
 serves again, is only for the history. Kind ``death`` passes on what the resource agent has recorded, see
-``cloudera/life.py``.
+``cloudera/life.py``. The start guard is told of the roles' local stores, see ``cmha_stores``.
 
 As ``cmha_alerts`` does, it looks in a process of its own: what hangs there doesn't hold the minion up. What
 was seen is kept in a file, since that process ends.
@@ -32,7 +32,14 @@ from _cmha.checks import start_times
 from _cmha.cloudera import database_in_use, life
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.answers import cmha_host, cmha_journal  # noqa: F401
-from _cmha.host.cloudera import cmha_failed_start, cmha_life, cmha_page, cmha_roles, cmha_served
+from _cmha.host.cloudera import (
+    cmha_failed_start,
+    cmha_life,
+    cmha_page,
+    cmha_roles,
+    cmha_served,
+    cmha_stores,
+)
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import alert_spool
@@ -75,7 +82,7 @@ def validate(config):
 
     config
         A list of mappings, each with one setting: ``resource``, ``service``, ``port`` (or none), ``spool``,
-        and ``started``, the seconds that a start may take.
+        ``started``, the seconds that a start may take, and perhaps pillar's shared ``directories``.
 
     .. code-block:: yaml
 
@@ -201,6 +208,7 @@ def _seen(settings):
             answers = fault is None
     else:  # so that status misses a role that it has never seen
         roles = cmha_roles.seen()
+        cmha_stores.renew(settings.get("directories", ()))
     if answers or roles:
         cmha_served.renew(settings["service"], roles)
         cmha_failed_start.seen()  # which ends a failure's note

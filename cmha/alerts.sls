@@ -75,6 +75,9 @@ cmha watch beacon:
         service: {{ data(cmha.service) }}
         port: {{ data(cmha.port) }}
         started: {{ data(cmha.timeouts.started) }}
+{% if cmha.role == 'agent' and cmha.get('shared_directories') %}
+        directories: {{ data(cmha.shared_directories) }}
+{% endif %}
         spool: {{ data(cmha.alert.spool) }}
         interval: 20
     - require:

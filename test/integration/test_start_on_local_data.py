@@ -5,6 +5,7 @@ import pytest
 from guarded_host import Host, cib
 
 from _cmha.cib import record
+from _cmha.cloudera import store_note
 
 ROOT = "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n"
 # What is mounted, and the lines of fstab. DATA is the service's directory, and ABOVE holds it.
@@ -36,8 +37,8 @@ def host(tmp_path, pacemaker_tools):
 
 def lay_out(host, layout, directory="data"):
     for file, text in zip(("proc/self/mountinfo", "etc/fstab"), (ROOT + layout[0], layout[1])):
-        text = text.replace("DATA", f"{host.folder}/{directory}")
-        host.write(file, text.replace("ABOVE", str(host.folder)))
+        with_path = text.replace("DATA", f"{host.folder}/{directory}")
+        host.write(file, with_path.replace("ABOVE", str(host.folder)))
 
 
 def serve(host, layout, directory="data"):
@@ -146,4 +147,94 @@ def test_another_time_of_change_alone_isnt_written_to_the_cib(host):
     before = host.cib.read_text().replace(f",{changed}", f",{changed - 9}")
     host.set_cib(before)
     serve(host, DISK)
+    assert host.cib.read_text() == before
+
+
+# --- a role's store outside of the watched directories -------------------------------------------
+
+STORE = "it's é/hmon"
+NOTE = f"var/cache/salt/minion/{store_note.NAME}"
+
+
+def note_store(host, *stores):
+    """As the beacon does on the active host."""
+    noted = {"HOSTMONITOR": [f"{host.folder}/{each}" for each in stores]}
+    store_note.write(str(host.folder / NOTE), noted)
+    assert host.run("renew-record").returncode == 0
+
+
+def recorded_stores(host):
+    return record.list_stores(record.read(host.cib.read_text(), record.SERVED))
+
+
+@pytest.fixture
+def with_store(host):
+    """The watched directory is empty."""
+    host.write("data/store")
+    host.write(f"{STORE}/1.sst", "history")
+    return host
+
+
+@pytest.mark.parametrize("layout", [NO_MOUNT, DISK, DISK_ABOVE], ids=["system", "disk", "above"])
+def test_a_local_store_keeps_the_service_on_its_host(with_store, layout):
+    host = with_store
+    lay_out(host, layout, STORE.replace(" ", r"\040"))
+    note_store(host, STORE)
+    assert (recorded_stores(host), refusal(host)) == ([f"{host.folder}/{STORE}"], "")
+    become_standby(host)
+    assert f"{STORE} are on a local disk of cms1" in refusal(host)
+    assign(host, "SKIPPED=''", "SKIPPED='local data'")
+    assert refusal(host) != ""
+    assign(host, "SKIPPED='local data'", "SKIPPED=stores")
+    assert refusal(host) == ""
+
+
+NO_LOCAL_STORE = {
+    "shared since the note": lambda host: lay_out(host, NFS, "it's\\040é"),
+    "emptied since the note": lambda host: host.write(f"{STORE}/1.sst"),
+    "on a LUN that Pacemaker mounts": lambda host: (
+        lay_out(host, [each.replace("DATA", "ABOVE") for each in BY_HAND]),
+        let_pacemaker_mount(host, ""),
+    ),
+    "on a shared file system of an unknown kind": lambda host: lay_out(
+        host, MAYBE_ONE_DISK["an unknown file system"][0]
+    ),
+}
+
+
+@pytest.mark.parametrize("case", NO_LOCAL_STORE)
+def test_a_store_that_loses_nothing_starts_on_the_standby(with_store, case):
+    NO_LOCAL_STORE[case](with_store)
+    note_store(with_store, STORE)
+    become_standby(with_store)
+    assert refusal(with_store) == ""
+
+
+def test_a_store_stays_in_the_record_until_the_note_drops_it(with_store):
+    host = with_store
+    note_store(host, STORE)
+    host.run("note-served", "first")  # after a restart, before any role runs
+    host.play("readlink", "exit 1")
+    host.run("note-served", "again")
+    assert recorded_stores(host) == [f"{host.folder}/{STORE}"]
+    note_store(host)
+    assert recorded_stores(host) == []
+
+
+def test_a_forced_move_leaves_the_store_behind(with_store):
+    host = with_store
+    note_store(host, STORE)
+    become_standby(host)
+    (host.folder / NOTE).unlink()
+    assert refusal(host) != ""
+    assert host.run("prepare-start", "force").returncode == 0
+    assert refusal(host) == ""
+
+
+def test_roles_on_the_standby_dont_change_the_record(with_store):
+    host = with_store
+    note_store(host, STORE)
+    before = host.cib.read_text()
+    become_standby(host)
+    host.run("renew-record")
     assert host.cib.read_text() == before

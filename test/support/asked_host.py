@@ -128,6 +128,7 @@ class Host:
             "cmha_roles.seen": lambda mark: {"running": [mark], "last_seen": {}},
             "cmha_served.renew": None,
             "cmha_served.seen": None,
+            "cmha_stores.renew": None,
             "cmha_life.seen": None,
             "planned_work.seen": None,
             "cmha_life.note_start_of_roles": None,

@@ -8,6 +8,7 @@ begins with ``version=1``.
     has served; ``db-type``, ``db-servers`` and ``db-name``; and for each directory ``shared=`` or
     ``local=``, with its path, its source or its node, its inode and its time of change. On a disk that the
     host mounts by itself, two more fields follow: ``local`` if it has data, or else ``empty``; and the node.
+    ``store=`` has the same fields, for a role's local store outside of those directories.
 ``cmha-meant``
     The same for a start that a person has asked for, until that start has served.
 ``cmha-stopped``
@@ -41,6 +42,12 @@ def read(xml: str, name: str) -> str:
     if name not in xml:
         return ""
     return str(configuration.model(xml, ["properties"])["properties"].get(name, ""))
+
+
+def list_stores(value: str) -> list[str]:
+    """The paths of the stores in ``cmha-served`` or ``cmha-meant``."""
+    words = (each.partition(",")[0].partition("=") for each in value.split())
+    return [urllib.parse.unquote(path) for name, _, path in words if name == "store"]
 
 
 def read_stop(xml: str) -> Stop | None:

@@ -27,7 +27,7 @@ _FOR_A_DISK = (
 
 
 def disk_of_its_own(host: Host) -> Iterator[Fault]:
-    """Two names may be those of one disk that has no identifier. A directory that Pacemaker mounts counts too."""
+    """Hosts may have two names for one disk. A directory that Pacemaker mounts counts too."""
     for path, each in host.needs["directories"].items():
         if (disk := each.get("disk")) and disk["point"] in (path, each["real"]):
             yield _in_fstab(host.name, path, disk)
@@ -45,7 +45,9 @@ def same_disk(host: Host, peer: Host) -> Iterator[Fault]:
             yield _in_fstab(f"{host.name} and on {peer.name}", path, disk)
         elif aliases:
             fault = _in_fstab(host.name, path, disk)
-            text = f"{fault.text}, and /etc/fstab on {peer.name} mounts the same disk as {aliases[0]}"
+            text = (
+                f"{fault.text}, and /etc/fstab on {peer.name} mounts the same disk as {aliases[0]}"
+            )
             yield fault._replace(text=text)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from _cmha.cloudera import disks, faults_of_directories, needs_agent, needs_server
+from _cmha.cloudera import disks, faults_of_directories, needs_agent, needs_server, stores
 from _cmha.cloudera.inspected_host import Fault, Host
 from _cmha.util.host_facts import Store
 from _cmha.util.mounts import is_within
@@ -54,15 +54,8 @@ def list_unwatched(host: Host) -> list[tuple[str, Store]]:
         for store in its["stores"]
         if host.needs["server"] is None
         and not host.is_mounted_by_cluster(store["path"], store["real"])
-        and not any(_holds(path, each["real"], store) for path, each in directories.items())
+        and not any(stores.holds(path, each["real"], store) for path, each in directories.items())
     ]
-
-
-def _holds(path: str, real: str, store: Store) -> bool:
-    """To watch a directory says nothing of another mount below it."""
-    if store["path"] == path:
-        return True
-    return is_within(store["real"], real) and is_within(real, store["mount"])
 
 
 def _name_loss(path: str, hosts: Collection[Host]) -> str:

@@ -16,7 +16,7 @@ from typing import Any
 from _cmha.cloudera import needs_agent, role_settings, roles, running, server_names, stores
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util.deadline import call_all_within
-from _cmha.util.host_facts import Layout, RoleLayout, Tie
+from _cmha.util.host_facts import Layout, RoleLayout, Store, Tie
 
 # The words for pillar's preflight:skip
 STORES, LOCAL_DATA, SERVER_NAME = "stores", "local data", "server name"
@@ -75,6 +75,11 @@ def gather(
         "agent_tie": found.get("agent"),
         "parcels": found.get("parcels"),
     }
+
+
+def find_stores(host: HostFiles) -> dict[str, list[Store]]:
+    """By each role that runs."""
+    return {role: its["stores"] for role, its in _inspect_roles(host, None, 0).items()}
 
 
 def _list_parcels(host: HostFiles) -> list[str] | None:

@@ -40,6 +40,13 @@ def find(host: HostFiles, named: Iterable[str], processes: Iterable[str]) -> lis
     return found
 
 
+def holds(path: str, real: str, store: Store) -> bool:
+    """To watch a directory says nothing of another mount below it."""
+    if store["path"] == path:
+        return True
+    return is_within(store["real"], real) and is_within(real, store["mount"])
+
+
 def _find_locked(host: HostFiles, process: str) -> Iterator[str]:
     at_the_top = os.listdir(f"{host.root}/")
     for link in _list(f"{process}/fd", _MOST_OPEN_FILES):

@@ -1,19 +1,18 @@
 # --- what the service would run with on this host, in the words of the record ---
 
 describe_host() { # for what can't be told just now, the record's words stay
-    local version database directories directory
+    local version database directories
     version=$(find_version) database=$(describe_database)
     {
         say version=1
         if [ -n "$version" ]; then say "cloudera=$version"; else pick_words cloudera=; fi
         if [ -n "$database" ]; then say "$database"; else pick_words db-; fi
         if directories=$(list_directories); then
-            say "$directories" | while IFS= read -r directory; do
-                describe_directory "$directory" || pick_words 'shared=|local=' | grep -F "=$(encode "$directory"),"
-            done
+            say "$directories" | describe_directories 'shared=|local='
         else
             pick_words 'shared=|local='
         fi
+        describe_stores
     } | grep -v ^empty= | paste -sd ' '
 }
 
@@ -98,6 +97,18 @@ resolve() { # prints the addresses and ports of the servers $1. Fails unless eac
 list_directories() {
     say "$DIRECTORIES"
     [ ! -x "$ROLES_AGENT" ] || timeout "$TOOL_SECONDS" "$ROLES_AGENT" directories
+}
+
+describe_stores() { # those of the note that still have data on a local disk
+    sed -n 's,^[^ ]* /,/,p' "$STORE_NOTE" 2>/dev/null | sort -u | describe_directories store= |
+        sed -nE '/^(local|store)=|,local,[^,]*$/ s/^[a-z]+=/store=/p'
+}
+
+describe_directories() { # on standard input. One that doesn't answer keeps the record's word that begins with $1.
+    local directory
+    while IFS= read -r directory; do
+        describe_directory "$directory" || pick_words "$1" | grep -F "=$(encode "$directory"),"
+    done
 }
 
 # Prints shared=, local= or empty=, and the path, the place, the inode and the time of change. On a disk that this

@@ -106,7 +106,10 @@ compare_with() {
         compare_version "$(field cloudera "$1")"
         compare_database "$1"
         for word in $1; do
-            case $word in shared=* | local=*) compare_directory "$word" ;; esac
+            case $word in
+                shared=* | local=*) compare_directory "$word" 'local data' ;;
+                store=*) compare_directory "$word" stores ;;
+            esac
         done
     } | grep -vE "^($SKIPPED)\\|"
 }
@@ -161,8 +164,8 @@ are_two_servers() { # one server may have several names
     own=$(resolve "$1") && other=$(resolve "$2") && ! say "$own" | grep -qxF "$other"
 }
 
-compare_directory() { # with the record's word $1
-    local kind="${1%%=*}" path place inode changed weight node own own_place own_inode own_changed own_node
+compare_directory() { # with the record's word $1; $2 is the item of its local data
+    local kind="${1%%=*}" item="$2" path place inode changed weight node own own_place own_inode own_changed own_node
     # shellcheck disable=SC2046 # one word each
     set -- $(say "${1#*=}" | tr , ' ')
     path=$(decode "$1") place=$2 inode=$3 changed=$4 weight=$5 node=$6
@@ -188,7 +191,7 @@ compare_directory() { # with the record's word $1
             ;;
         *)
             is_same_inode "$inode" "$own_inode" ||
-                say "local data|$path|the data in $path are on a local disk of $(decode "${node:-$place}"), which $NODE doesn't use"
+                say "$item|$path|the data in $path are on a local disk of $(decode "${node:-$place}"), which $NODE doesn't use"
             ;;
     esac
 }
@@ -282,5 +285,5 @@ write_served() { # unless only times have changed: each change of the CIB makes 
 
 without_times() {
     # shellcheck disable=SC2086 # one word each
-    printf '%s\n' $1 | sed -E '/^(shared|local)=/ s/,[^,]*//3' | sort
+    printf '%s\n' $1 | sed -E '/^(shared|local|store)=/ s/,[^,]*//3' | sort
 }

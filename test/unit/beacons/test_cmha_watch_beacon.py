@@ -36,6 +36,7 @@ def there():
         "cmha_roles.seen": None,
         "cmha_roles.started": {},
         "cmha_served.renew": None,
+        "cmha_stores.renew": None,
         "cmha_life.seen": {"has_served": False, "start_seconds": None},
         "cmha_life.list_events": (),
         "cmha_life.note_start_of_roles": None,
@@ -137,6 +138,16 @@ def test_a_service_that_serves_here_is_noted(watch, there, settings, *, says, po
     watch.__salt__["cmha_served.renew"] = lambda *words: calls.append(words)
     watch._look({**settings, "port": port})
     assert calls == noted
+
+
+@pytest.mark.parametrize(
+    ("node", "port", "told"), [("cms1", None, [["/data"]]), ("cms2", None, []), ("cms1", 7180, [])]
+)
+def test_only_the_host_of_the_roles_notes_their_stores(watch, there, settings, *, node, port, told):
+    there["crm.node"], calls = node, []
+    watch.__salt__["cmha_stores.renew"] = calls.append
+    watch._look({**settings, "port": port, "directories": ["/data"]})
+    assert calls == told
 
 
 def left(settings):

@@ -10,10 +10,11 @@ import jinja2
 import pytest
 import yaml
 from cloudera_host import AGENT_STATE, CONFIG, MONITOR, SERVER_STATE, world  # noqa: F401
+from guarded_host import cib
 from pillars import with_
 
 from _cmha.checks import layout, status
-from _cmha.cloudera import needs_layout, role_settings, server_names
+from _cmha.cloudera import needs_layout, role_settings, roles, server_names, store_note
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import tcp
 
@@ -260,6 +261,92 @@ def test_discovery_enters_no_automount_and_no_network_mount(world, monkeypatch, 
     )
     assert found["roles"]["HOSTMONITOR"]["stores"][0]["mount"] == "/a b"
     assert [each for each in entered if "a b" in each] == []
+
+
+# --- the note of local stores, for the start guard ------------------------------------------------
+
+LOCAL_STORE = [MOVED, on("a", "write", f"{STORE}/ts/1.sst", "x")]
+
+
+class Notes:
+    """What the beacon notes on the host a, and how often it tells the guard."""
+
+    def __init__(self, load_file, cache):
+        self.told, self._cache = 0, cache
+        salt = {"start_guard.renew_record": self._tell, "cmha_bounded.stretched": lambda _: 120}
+        opts = {"cachedir": str(cache)}
+        self._module = load_file("host/cloudera/cmha_stores.py", salt=salt, opts=opts)
+
+    def _tell(self):
+        self.told += 1
+
+    def renew(self, world, in_use=("HOSTMONITOR",)):
+        host = world.hosts["a"]
+        self._module._HOST = HostFiles(str(host.root))
+        roles.write_note(str(self._cache / roles.NOTE), dict.fromkeys(in_use, 1))
+        self._module.renew(host.site.directories)
+        return store_note.read(str(self._cache / store_note.NAME))
+
+
+@pytest.fixture
+def notes(load_file, tmp_path):
+    return Notes(load_file, tmp_path)
+
+
+def test_a_local_store_that_makes_the_pair_poor_is_noted_and_told_once(world, notes):
+    report = world.status("agent", LOCAL_STORE)
+    assert (report["health"], report["findings"][0]["code"]) == ("poor", "store-not-watched")
+    assert [notes.renew(world), notes.renew(world)] == [{"HOSTMONITOR": [STORE]}] * 2
+    assert notes.told == 1
+
+
+NOT_NOTED = {
+    "without data": [MOVED],
+    "on NFS": [*LOCAL_STORE, on("ab", mount, "/data")],
+    "below a directory in pillar": [*LOCAL_STORE, pillar("/data")],
+    "in a usual directory": [
+        runs(conf=settings(MONITOR)),
+        on("ab", make_local, MONITOR),
+        on("a", "write", f"{MONITOR}/1.sst", "x"),
+    ],
+}
+
+
+@pytest.mark.parametrize("case", NOT_NOTED)
+def test_other_stores_are_not_noted(world, notes, case):
+    world.status("agent", NOT_NOTED[case])
+    assert (notes.renew(world), notes.told) == ({}, 0)
+
+
+def test_a_store_is_noted_while_its_role_is_stopped_or_starts_and_until_it_is_forgotten(
+    world, notes
+):
+    world.status("agent", LOCAL_STORE)
+    noted = notes.renew(world)
+    world.hosts["a"].remove(f"{PROCESSES}/9-cloudera-mgmt-HOSTMONITOR/cmon.conf")
+    assert notes.renew(world) == noted
+    world.hosts["a"].remove("/proc/70/environ")
+    assert notes.renew(world) == noted
+    assert (notes.renew(world, ["EVENTSERVER"]), notes.told) == ({}, 2)
+
+
+def test_a_store_that_its_role_has_left_isnt_noted_any_more(world, notes):
+    world.status("agent", LOCAL_STORE)
+    notes.renew(world)
+    runs(conf=settings(MONITOR))(*world.hosts.values())
+    assert (notes.renew(world), notes.told) == ({}, 2)
+
+
+@pytest.mark.parametrize(("kind", "paths"), [("xfs", ["/a b"]), ("nfs4", []), ("autofs", [])])
+def test_status_has_the_guard_compare_a_store_where_a_look_mounts_nothing(
+    world, load_file, kind, paths
+):
+    world.status("agent", [on("b", mount, "/a b", kind)])
+    salt = {"start_guard.list_differences": lambda _served, _meant, directories, **_: directories}
+    module = load_file("host/cloudera/cmha_needs.py", salt=salt)
+    module._HOST = HostFiles(str(world.hosts["b"].root))
+    xml = cib("started", "stopped", cmha_served="version=1 store=%2fa%20b,a,0,1")
+    assert module._compare(xml, {}, []) == paths
 
 
 # --- local data ----------------------------------------------------------------------------------

@@ -480,6 +480,17 @@ def test_only_a_service_that_runs_and_answers_has_served(host, there, runs, answ
     assert (("cmha_served.renew", "cloudera-scm-server", None) in there.asked) is is_noted
 
 
+@pytest.mark.parametrize(
+    ("role", "alerts", "is_noted"),
+    [("agent", False, True), ("agent", True, False), ("server", False, False)],
+)
+def test_without_the_beacon_status_notes_the_stores_of_roles(host, there, role, alerts, is_noted):
+    there.pillar["alerts"] = alerts
+    facts = {"service": TOLD, "answers": None, "frozen": None, "roles": None, "needs": None}
+    host._served("cm", {**there.mapping(), "role": role, "shared_directories": ["/d"]}, facts)
+    assert (("cmha_stores.renew", ["/d"]) in there.asked) is is_noted
+
+
 def test_a_service_that_starts_at_boot_is_told_by_its_whole_name(host, there):
     there.pillar["roles"] = {"server": {"service": "cm.server"}}
     there.says.update({"crm.query": CIB, "cmha_services.at_boot": lambda name: name == "cm.server"})

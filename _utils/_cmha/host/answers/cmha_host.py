@@ -39,6 +39,7 @@ from _cmha.host.cloudera import (
     cmha_needs,
     cmha_roles,
     cmha_served,
+    cmha_stores,
     scm_settings,
 )
 from _cmha.host.configuration import crm_change, formula_map, hold_map
@@ -343,6 +344,8 @@ def _served(service_, cmha, facts):
     if facts["service"]["running"] and facts["answers"] is not False and not facts["frozen"]:
         needs_roles = not cmha or "roles" not in cmha["preflight"].get("skip", ())
         cmha_served.renew(service_, facts["roles"] if needs_roles else None)
+        if cmha and cmha["role"] == "agent" and not cmha["alerts"]:  # else the beacon does
+            cmha_stores.renew(cmha.get("shared_directories", ()))
     return cmha_served.seen(service_, (facts["needs"] or {}).get("cluster_mounts", ()))
 
 

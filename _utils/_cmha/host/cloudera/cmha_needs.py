@@ -99,15 +99,27 @@ def _compare(cib: str, directories: dict[str, Any], cluster_mounts: list[str]) -
     """With the pair's record. A start mounts what fstab or the cluster has, and other checks tell of that."""
     if not guard_tag.is_in(cib):
         return []
-    as_they_stay = [
-        path
+    served, meant = record.read(cib, record.SERVED), record.read(cib, record.MEANT)
+    usable = {
+        path: each["real"]
         for path, each in directories.items()
         if not (each["error"] or each["unmounted"])
-        and not any(is_within(it, point) for it in (path, each["real"]) for point in cluster_mounts)
+    }
+    as_they_stay = [
+        path
+        for path, real in {**_find_local(record.list_stores(f"{served} {meant}")), **usable}.items()
+        if not any(is_within(it, point) for it in (path, real) for point in cluster_mounts)
     ]
-    served, meant = record.read(cib, record.SERVED), record.read(cib, record.MEANT)
     is_judged = not configuration.maintenance(cib)["on"]
     return start_guard.list_differences(served, meant, as_they_stay, is_judged=is_judged)
+
+
+def _find_local(paths: list[str]) -> dict[str, str]:
+    """The real path of each that is behind no network mount and no automount."""
+    if not paths:
+        return {}
+    disks = _HOST.disks()
+    return {path: real for path in paths if disks.is_local(real := disks.resolve(path))}
 
 
 def list_mount_points(role: str, declared: Collection[str]) -> list[str]:

@@ -101,6 +101,12 @@ def prepare_start(force: bool = False) -> None:
         raise CommandExecutionError(f"{__grains__['id']}: the start guard refuses the start: {why}")
 
 
+def renew_record() -> None:
+    """With what the service serves with, if Pacemaker has it on this host."""
+    if is_installed():
+        cmha_bounded.run(["sh", _SCRIPT, "renew-record"])
+
+
 def end_stop() -> None:
     """Of a stop by hand, if there is one."""
     if is_installed():
