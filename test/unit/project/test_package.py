@@ -82,7 +82,7 @@ def test_a_master_that_is_half_synced_says_so(load_file, monkeypatch):
 
 def test_each_door_refreshes_the_package_before_it_imports_from_it(doors):
     importing = [path for path in doors if re.search(r"^ *from _cmha", path.read_text(), re.M)]
-    assert len(importing) > 15
+    assert len(importing) > 20
     for path in importing:
         assert "_cmha.refresh()" in path.read_text().partition("from _cmha")[0], path
 
