@@ -296,6 +296,25 @@ def test_a_host_that_cannot_tell_starts_only_for_pacemaker(pair, tool, text, mod
     assert host.ask(**limit) == ALLOWS
 
 
+@pytest.mark.parametrize("mode", [{}, PAUSE], ids=["managed", "pause"])
+def test_a_holder_whose_tools_are_slow_may_start(pair, pacemaker_tools, mode):
+    holder, _ = pair(cib("started", "stopped", **mode))
+    holder.play("cibadmin", "/bin/sleep 1; cat var/lib/pacemaker/cib/cib.xml")
+    holder.play("crm_resource", f'/bin/sleep 1; exec {pacemaker_tools}/crm_resource "$@"')
+    assert holder.ask() == ALLOWS
+
+
+def test_a_full_run_changes_no_answer(pair):
+    """As on a full tmpfs, the guard can make a file, and write nothing into it."""
+    hosts = pair(cib("started", "stopped"))
+    for host in hosts:
+        host.script.write_text(f"trap '' XFSZ; ulimit -S -f 0\n{host.script.read_text()}")
+        for tool in ("logger", "systemd-run"):  # they write elsewhere
+            path = host.folder / "bin" / tool
+            host.play(tool, f"ulimit -S -f unlimited\n{path.read_text()}")
+    assert [host.ask() for host in hosts] == [ALLOWS, REFUSES]
+
+
 def test_a_refusal_that_cannot_be_written_cancels_the_start(standby):
     standby.play("touch", "exit 1")
     standby.ask()

@@ -34,7 +34,8 @@ timeout() {
     [ "$1" != -s ] || shift 2
     shift
     case $1 in
-        stat | systemd-run) return 1 ;; # no directory hangs, and no mount succeeds
+        stat) [ -f "${4:-}" ] && "$@" ;; # only of a log: no directory hangs
+        systemd-run) return 1 ;; # no mount succeeds
         rpm) played rpm "$4" ;;
         *) "$@" ;;
     esac

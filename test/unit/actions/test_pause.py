@@ -247,6 +247,37 @@ def test_a_pair_that_is_paused_is_stopped_too(paused, pause, actions):
     assert actions == ["cmha_pause.begin h1", "cmha_pause.stop h1+h2"]
 
 
+@pytest.mark.parametrize("host", NAMES)
+def test_a_pause_does_not_call_a_server_stopped_that_has_started_since(pair, pause, host):
+    def stop_and_start_again(*_):
+        pair.services = {**dict.fromkeys(NAMES, "stopped"), host: "running"}
+
+    pair.answers["cmha_pause.stop"] = stop_and_start_again
+    done = pause(stop=True)
+    assert codes(done) == ["service-misplaced"]
+    assert has_facts(done["error"], f"paused … started again on {NAMES[host]}")
+
+
+@pytest.mark.parametrize("stop", [False, True])
+def test_a_pause_that_no_disk_has_fails_and_stops_nothing(pair, pause, actions, stop):
+    pair.answers["cmha_pause.is_saved"] = False
+    done = pause(stop=stop)
+    assert (codes(done), actions) == (["cib-not-saved"], ["cmha_pause.begin h1"])
+    assert has_facts(done["error"], "h1 and h2 … disk … crash")
+
+
+def test_a_repeated_pause_asks_the_disks_again(paused, pause):
+    paused.answers["cmha_pause.is_saved"] = False
+    assert (codes(pause()), codes(pause(confirm=False))) == (["cib-not-saved"], [])
+
+
+def test_one_disk_with_the_pause_is_enough_and_the_other_is_named(pair, pause):
+    pair.answers["cmha_pause.is_saved"] = lambda host: host == "h1"
+    done = pause(stop=True)
+    assert done["error"] is None
+    assert has_facts(" ".join(done["notes"]), "can't save the pause on h2")
+
+
 def test_a_stop_that_fails_says_that_the_pair_is_paused(pair, pause):
     pair.answers["cmha_pause.stop"] = fails("h1: cm doesn't stop")
     assert pause(stop=True)["error"] == "the pair is paused, but h1: cm doesn't stop"

@@ -161,6 +161,14 @@ def test_a_stop_on_the_standby_of_a_first_start_has_no_effect(formula, tmp_path)
     assert (pair.first.unit.serves, pair.second.is_held) == (True, False)
 
 
+def test_a_holder_whose_start_is_slow_keeps_the_service(formula, tmp_path):
+    pair = guarded(formula, tmp_path, Habits(800), Habits(60))
+    pair.live(1000)
+    assert pair.first.systemctl("restart")
+    pair.live(1000)
+    assert (pair.first.unit.serves, pair.second.runs, pair.failures) == (True, [], [])
+
+
 def test_a_newer_standby_is_refused_and_pacemaker_is_told_why(pair):
     pair.second.version = "7.13.1"
     pair.crash(pair.first)

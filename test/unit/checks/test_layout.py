@@ -12,7 +12,7 @@ import yaml
 from cloudera_host import AGENT_STATE, CONFIG, MONITOR, SERVER_STATE, world  # noqa: F401
 from pillars import with_
 
-from _cmha.checks import layout, status
+from _cmha.checks import layout, standby, status
 from _cmha.cloudera import needs_layout, role_settings, server_names
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import tcp
@@ -281,6 +281,16 @@ def test_data_that_is_local_on_both_hosts_is_named_with_its_loss(world, role, pa
     changes = [on("ab", make_local, path), on(holders, "write", f"{path}/x/y", "data")]
     found = only_loss(world.status(role, changes))
     assert (found["subject"], loss in found["text"]) == (path, True)
+
+
+@pytest.mark.parametrize(
+    ("skipped", "expected"), [([], [("data-not-shared", "error")]), (["local data"], [])]
+)
+def test_preflight_refuses_a_new_pair_whose_data_are_local(world, skipped, expected):
+    world.status("agent", LOCAL)
+    facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
+    found = standby.find_for_preflight({**world.pair, "preflight": {"skip": skipped}}, facts)
+    assert [(each.code, each.severity) for each in found] == expected
 
 
 def test_local_data_of_the_standby_alone_are_no_loss(world):

@@ -105,6 +105,7 @@ CASES = {
     "the paused host boots, and its peer has left": (down(PAUSED, STOPPED, known={**LEFT_B, "pause": PAUSE}), State.CLUSTER_STOPPED, "alone a", "took b out"),
     "the paused host boots, and its peer is silent": (down(PAUSED, SILENT), State.CLUSTER_STOPPED, "? hb"),
     "the paused host boots in its peer's patch": (down(PAUSED, STOPPED, known={"patching": "b", "pause": PAUSE}), State.CLUSTER_STOPPED, "alone a"),
+    "both hosts have booted in a pause that no disk has": (down(STOPPED, STOPPED, known={"pause": PAUSE}), State.CLUSTER_STOPPED, "", "paused by ann"),
     "only the master knows of the pause": (down(SILENT, STOPPED, known={"pause": PAUSE, "off": ["a"]}), State.CLUSTER_STOPPED, "", "paused by ann; if a is powered off: .* force=True"),
 
     "a second service on the standby": (twice({}, ONLINE), State.TWICE, "stop b"),

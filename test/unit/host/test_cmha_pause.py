@@ -70,3 +70,34 @@ def test_a_pause_waits_minutes_only_for_an_operation_under_way(host, monkeypatch
     host.__salt__["service_holder.note"] = lambda: None
     with contextlib.nullcontext() if pending else pytest.raises(CommandExecutionError):
         assert host.begin("mark") is True
+
+
+def test_a_pause_waits_for_a_start_that_pacemakers_tool_has_not_waited_for(host, monkeypatch):
+    def sleep(_):
+        resource["pending"] = None
+
+    monkeypatch.setattr("time.sleep", sleep)
+    monkeypatch.setattr(host, "crm_change", SimpleNamespace(apply=lambda *_: None))
+    resource = {"pending": "Starting"}
+    host.__salt__["crm.status"] = lambda: {"maintenance": True, "resources": {"cm": resource}}
+    host.__salt__["crm_resource.wait"] = lambda seconds: True
+    host.__salt__["service_holder.note"] = lambda: None
+    assert (host.begin("mark"), resource["pending"]) == (True, None)
+
+
+@pytest.mark.parametrize(
+    ("is_outdated", "is_full", "is_saved"),
+    [(False, True, True), (True, False, True), (True, True, False)],
+    ids=["it is saved", "the disk was full", "the disk is full"],
+)
+def test_a_pause_is_saved_again_where_the_disk_has_room(host, is_outdated, is_full, is_saved):
+    saves = []
+
+    def save():
+        saves.append(True)
+        if is_full:
+            raise CommandExecutionError("Pacemaker still can't save its configuration")
+
+    host.__salt__["cib_disk.outdated"] = lambda xml: ["0.9", "0.12"] if is_outdated else []
+    host.__salt__["cib_disk.save"] = save
+    assert (host.is_saved(), bool(saves)) == (is_saved, is_outdated)
