@@ -167,3 +167,18 @@ def test_a_sole_host_is_resumed_once_the_third_host_has_restarted():
     told, serving = walk("upgrade", *happening, protection=Protection.QNETD)
     assert "the quorum device doesn't vote; bring back either of them" in told
     assert serving == ("cms1", "mgmt1")
+
+
+NEW_STANDBY = Mishap("the server's standby has got the new packages", 0)
+UNMEANT_STARTS = {
+    "a newer standby, and the active host dies": ("backup", NEW_STANDBY, Mishap(DIES, 0, "cms1")),
+    "a newer standby, and the holder dies": ("backup", NEW_STANDBY, Mishap(DIES, 2, "cms1")),
+    "a resume in a restore": ("restore", Mishap(mishaps.TOO_EARLY, 3)),
+    "a package in a restore": ("restore", Mishap("a package starts its service on {host}", 3, "cms1")),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("story", UNMEANT_STARTS)
+def test_no_server_starts_on_data_that_nobody_meant_it_for(story):
+    _, serving = walk(*UNMEANT_STARTS[story], is_careful=True)
+    assert len(serving) == 2
