@@ -124,6 +124,20 @@ def test_a_resume_that_has_ended_the_pause_says_so(stopped, function, mishap):
     done = stopped.resume()
     assert has_facts(done["error"], "the pause has ended … runs on cms2 … cms1"), done["error"]
     assert done["done"][-1].startswith("ended the pause")
+    assert sum(each.startswith("ended the pause") for each in done["done"]) == 1
+
+
+@pytest.mark.parametrize("dying", [["cms1"], ["cms1", "cms2"]], ids=" and ".join)
+def test_a_resume_whose_last_job_never_ran_does_not_say_that_the_pause_has_ended(stopped, dying):
+    def die(host, *_):
+        for name in dying:
+            stopped.pair.cut_power(stopped.pair.host(name))
+        raise master._silence(host)
+
+    stopped.master.answers["cmha_pause.end"] = die
+    done = stopped.resume()
+    assert "the pause has ended" not in done["error"]
+    assert (stopped.pair.is_paused, RESUME in done["next"]) == (True, True), done["next"]
 
 
 @pytest.mark.parametrize("function", ["cmha_pause.end", "crm_resource.wait", "cmha.verify"])
