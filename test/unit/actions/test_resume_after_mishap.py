@@ -118,6 +118,13 @@ def test_a_mount_that_both_hosts_have_lost_in_the_pause_is_never_meant(stopped, 
     assert actions[:2] == ["cmha_restart.force_next_start h2", "cmha_pause.start h2"]
 
 
+@pytest.mark.parametrize(("confirm", "force"), [(True, False), (False, True)])
+def test_only_a_confirmed_force_overrides_the_start_guard(stopped, actions, confirm, force):
+    stopped.more = dict.fromkeys(("h1", "h2"), differing("another database"))
+    assert resume(confirm=confirm, force=force)["error"] is None
+    assert [each for each in actions if "force_next_start" in each] == []
+
+
 def test_two_unfit_hosts_keep_the_pause(stopped, actions):
     stopped.unable = dict.fromkeys(("h1", "h2"), ("its unit is masked",))
     assert (codes(resume()), actions) == (["service-cannot-start"] * 2, [])
