@@ -1,4 +1,4 @@
-# The make target of .ci/run, the lab's tests beside it, and the package. CONTRIBUTING.md says what is known of this workflow.
+# The tests of .ci/run and of the lab, and the package. CONTRIBUTING.md says what is known of this workflow.
 name: test
 
 "on":
