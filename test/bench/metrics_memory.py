@@ -8,7 +8,6 @@ processes, after 20 runs and at five later points. The figures go to bench.json 
 """
 
 import os
-import statistics
 import tempfile
 import time
 
@@ -26,15 +25,16 @@ def to_schedule(path):
 
 
 def measure_until(master, runs):
-    """MiB between two runs: a run has processes of its own, which end with it."""
-    looks = []
+    """MiB of the processes that have outlasted the last ten runs: each run has one of its own."""
+    wait_for(master, runs - 10)
+    earlier = set(family(master.pid))
+    wait_for(master, runs)
+    return round(read_memory(earlier & set(family(master.pid))) / 2**20)
+
+
+def wait_for(master, runs):
     while len(master.jobs) < runs * JOBS_OF_A_RUN:
-        if len(master.jobs) >= (runs - 10) * JOBS_OF_A_RUN:
-            processes = family(master.pid)
-            looks.append((len(processes), read_memory(processes)))
-        time.sleep(0.1)
-    fewest = min(number for number, _ in looks)
-    return round(statistics.median(size for number, size in looks if number == fewest) / 2**20)
+        time.sleep(0.5)
 
 
 def main():

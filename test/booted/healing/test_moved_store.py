@@ -54,16 +54,17 @@ def test_a_moved_store_is_named_and_not_mounted(lab):
     lab.on("master", "sh", "-c", 'printf %s "$1" >/mnt/cm-shared/settings.json', "sh", settings)
     assert lab.runner("cmha.restart", "mgmt", "confirm=True")[0] == 0
     report = status(lab)
-    (found,) = report["layout"]["findings"]
-    assert (report["health"], found["code"]) == ("good", "store-not-watched")
+    # until pillar lists it, the lab's bind mount is what it looks like: a local disk
+    (found,) = (each for each in report["findings"] if each["code"] == "store-not-watched")
+    assert (report["health"], found["subject"]) == ("poor", STORE)
+    assert found["advice"].endswith("list it in shared_directories")
     assert STORE in lab.shown("cmha.preflight")[0]
     recover(lab, "confirm=True")
     assert not is_mounted(lab, standby, STORE)
 
 
-def test_with_the_advised_line_it_is_mounted_and_nothing_restarts(lab):
-    (found,) = status(lab)["layout"]["findings"]
-    line = found["advice"].partition("cmha:pairs:mgmt:")[2]
+def test_once_pillar_lists_it_it_is_mounted_and_nothing_restarts(lab):
+    line = f"shared_directories: {json.dumps([STORE], ensure_ascii=False)}"
     lab.on("master", "cp", "-a", f"{EXPORTS}/cloudera-scm-server", f"{EXPORTS}/parcels")
     share(lab, CMS, "parcels", PARCELS)
     lab.on(active_node(lab), "mount", PARCELS)  # cmha mounts nothing below a running service
