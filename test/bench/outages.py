@@ -25,6 +25,7 @@ from recovering import lose_power
 
 # The rules' own waits, in seconds
 MONITOR, HANG, LACK, SILENT_MOUNT, FENCING, ELECTION = 30, 150, 90, 20, 15, 20
+FOR_GOOD = 10  # seconds
 
 
 def outage(lab: Any, fault: Callable[[], object]) -> float:
@@ -38,10 +39,20 @@ def outage(lab: Any, fault: Callable[[], object]) -> float:
             if began > end:
                 raise SystemExit("the fault has caused no outage: there is nothing to measure")
             time.sleep(0.3)
-        whole_site.wait_until_served(lab, "cms", 3600)
-        seconds = time.monotonic() - began
+        seconds = wait_until_served_for_good(lab) - began
     made.result()
     return seconds
+
+
+def wait_until_served_for_good(lab: Any) -> float:
+    """Returns since when. A frozen server that is told to stop may give a page before it ends."""
+    while True:
+        whole_site.wait_until_served(lab, "cms", 3600)
+        since = time.monotonic()
+        while whole_site.is_served(lab, "cms"):
+            if time.monotonic() - since > FOR_GOOD:
+                return since
+            time.sleep(0.3)
 
 
 def measure(lab: Any, start: int) -> dict[str, Any]:
