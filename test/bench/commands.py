@@ -188,7 +188,8 @@ def measure(lab):
 
 
 def main():
-    rows = booted.measured(measure, "the commands aren't", "bench", LAB_CM="7", LAB_BMC="yes")
+    name = os.environ.get("LAB", "bench")
+    rows = booted.measured(measure, "the commands aren't", name, LAB_CM="7", LAB_BMC="yes")
     if rows:
         figures.keep(**rows)
         print("\neach command, by the site's size: median seconds, those of its floor, ratio")
