@@ -4,7 +4,7 @@
 
 A real, unchanged salt-master with the manual's schedule, but without the minute between two runs; and one
 site of simulated minions, see sites.py. Memory is the proportional set size of the master's lasting
-processes, after 20 runs and at five later points. The figures go to bench.json (or $CMHA_BENCH), too.
+processes, after 20 runs and after each hundred. The figures go to bench.json (or $CMHA_BENCH), too.
 """
 
 import os
@@ -15,7 +15,7 @@ import figures
 from many_sites import Master, Site, family, read_memory
 
 RUNS = int(os.environ.get("RUNS") or 500)
-POINTS = 5
+STEP = 100
 JOBS_OF_A_RUN = 2  # one for each role
 
 
@@ -43,7 +43,7 @@ def main():
         settings = {"schedule": to_schedule(f"{directory}/cmha.prom"), "loop_interval": 1}
         with Master(directory, [Site(0)], quick=False, **settings) as master:
             master.run("saltutil.sync_all").check_returncode()
-            for runs in (20, *range(RUNS // POINTS, RUNS + 1, RUNS // POINTS)):
+            for runs in (20, *range(STEP, max(RUNS, STEP) + 1, STEP)):
                 mib[runs] = measure_until(master, runs)
                 print(f"salt-master after {runs} runs of cmha.metrics: {mib[runs]} MiB", flush=True)
     figures.keep(metrics_memory=mib)
