@@ -135,8 +135,10 @@ PROBLEMS = {
 
 
 @pytest.fixture
-def site(pair, master, tmp_path, load_file):
+def site(pair, master, tmp_path, load_file, monkeypatch):
     """A pair of a role, whose hosts say this besides."""
+    # Some texts have an age, which must be the same in status and in each plan
+    monkeypatch.setattr("time.time", lambda: NOW)
     pair.answers["cmha_restart.effects"] = [{"action": "Restart", "what": "cm", "where": "cms1"}]
     pair.answers["cmha_patch.outcome"] = {"patch": None, "boot_id": "1", "reboot_due": None}
     pair.answers["cmha_patch.survey"] = lambda *_: {**patch._NO_SURVEY, "waiting": {"libc": "2"}}
