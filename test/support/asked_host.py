@@ -92,6 +92,8 @@ class Host:
             "crm.node": "cms1",
             "crm.hears": True,
             "beacons.list": {"cmha_alerts": [], "cmha_watch": []},
+            "state.show_top": {"base": ["cmha", "site"]},
+            "state.show_low_sls": [],
             "state.show_lowstate": [],
             "automatic_reboots.find_settings": [],
             "crm_forecast.stays": lambda node, resource: False,

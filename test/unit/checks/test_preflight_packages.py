@@ -21,7 +21,7 @@ def find(host, there, site_model):
 
         there.says.update({"crm.version": None, "cmha_daemons.to_come": listed or None})
         chunks = [{"__id__": "own", "__sls__": "site", "fun": "managed", **each} for each in states]
-        host.__salt__["state.show_lowstate"] = lambda queue: chunks
+        host.__salt__["state.show_low_sls"] = lambda *_, **__: chunks
         host.__salt__["pkg.version"] = lambda name: installed
         host.__salt__["pkg.latest_version"] = latest_version
         answer = {**host.fitness(), **facts}

@@ -25,7 +25,7 @@ LOG = "/var/log/cluster/corosync.log"
 )
 def test_a_state_that_controls_the_service(host, there, *, sls, function, name, is_rival):
     state, fun = function.split(".")
-    there.says["state.show_lowstate"] = [
+    there.says["state.show_low_sls"] = [
         {"__sls__": sls, "__id__": "x", "state": state, "fun": fun, "name": name}
     ]
     found = [each.advice for each in preflight_salt.find_rivals({"cms1": host.fitness()})]
@@ -59,7 +59,7 @@ def test_a_state_that_controls_the_service(host, there, *, sls, function, name, 
 def test_a_state_that_upgrades_the_cluster(host, there, function, arguments, is_named):
     state, fun = function.split(".")
     chunk = {"__sls__": "base", "__id__": "x", "state": state, "fun": fun, "name": "x"}
-    there.says["state.show_lowstate"] = [
+    there.says["state.show_low_sls"] = [
         {**chunk, **arguments},
         {**chunk, **arguments, "__sls__": "cmha.packages"},
     ]
@@ -69,7 +69,7 @@ def test_a_state_that_upgrades_the_cluster(host, there, function, arguments, is_
         "so both hosts may stop the service at the same time"
     )
     assert found == [line] * is_named
-    assert [each[0] for each in there.asked].count("state.show_lowstate") == 1
+    assert [each[0] for each in there.asked].count("state.show_low_sls") == 1
 
 
 def test_a_setting_that_reboots_is_named_also_on_an_idle_host(host, there):
@@ -84,8 +84,31 @@ def test_a_host_of_an_earlier_release_names_no_upgrades():
 
 
 def test_a_highstate_that_does_not_render_refuses_nothing(host, there):
-    there.says["state.show_lowstate"] = ["Rendering SLS 'base:site' failed"]
+    failed = ["Rendering SLS 'base:site' failed"]
+    there.says.update({"state.show_low_sls": failed, "state.show_lowstate": failed})
     assert host.fitness()["rivals"] == []
+
+
+RIVAL = {"__sls__": "site", "__id__": "x", "state": "service", "fun": "running", "name": SERVER}
+
+
+def test_the_other_files_of_each_environment_are_rendered_without_cmhas(host, there):
+    rendered = []
+
+    def render(files, saltenv, queue):
+        rendered.append((saltenv, files))
+        return [RIVAL] if saltenv == "prod" else []
+
+    top = {"base": ["cmha", "ntp", "cmhadoop"], "ha": ["cmha.host"], "prod": ["site"]}
+    there.says.update({"state.show_top": top, "state.show_low_sls": render})
+    assert len(host.fitness()["rivals"]) == 1
+    assert rendered == [("base", ["ntp", "cmhadoop"]), ("prod", ["site"])]
+
+
+def test_a_file_that_needs_cmhas_states_is_rendered_with_them(host, there):
+    alone = ["Referenced state does not exist for requisite [require: (sls: cmha)]"]
+    there.says.update({"state.show_low_sls": alone, "state.show_lowstate": [RIVAL]})
+    assert len(host.fitness()["rivals"]) == 1
 
 
 @pytest.mark.parametrize("dunder", ["__opts__", "__grains__", "__pillar__"])

@@ -33,15 +33,30 @@ def find_test_mode(opts: Mapping[str, Any], grains: Mapping[str, Any], pillar: A
 def read_other_states(salt: Salt) -> list[Chunk]:
     """The highstate's states, other than cmha's."""
     try:
-        chunks = salt["state.show_lowstate"](queue=False)
+        chunks = _render_others(salt)
     except Exception:  # whatever another formula raises is no reason to refuse a pair
         log.warning("cmha can't read this host's highstate", exc_info=True)
         return []
     return [
         each
         for each in chunks
-        if isinstance(each, dict) and each.get("__sls__", "cmha").split(".")[0] != "cmha"
+        if isinstance(each, dict) and not _is_own(each.get("__sls__", "cmha"))
     ]
+
+
+def _render_others(salt: Salt) -> list[Any]:
+    """cmha's own files take longest to render. They are left out, unless another file fails without them."""
+    chunks = []
+    for saltenv, files in salt["state.show_top"](queue=False).items():
+        if others := [name for name in files if not _is_own(name)]:
+            chunks += salt["state.show_low_sls"](others, saltenv=saltenv, queue=False)
+    if all(isinstance(each, dict) for each in chunks):
+        return chunks
+    return list(salt["state.show_lowstate"](queue=False))
+
+
+def _is_own(sls: str) -> bool:
+    return sls.split(".", maxsplit=1)[0] == "cmha"
 
 
 def find_rival_states(states: list[Chunk], services: Collection[str]) -> list[str]:
