@@ -147,16 +147,7 @@ def test_status_is_a_job_for_each_role(master, begun):
     [
         ("preflight", ["cmha_host.fitness"]),
         ("export", ["cmha_host.digest", "crm.running", "crm.export"]),
-        (
-            "plan",
-            [
-                "cmha_host.fitness",
-                "state.apply",
-                "cmha_host.pending",
-                "crm.running",
-                "cmha_host.plan",
-            ],
-        ),
+        ("plan", ["cmha_host.fitness", "state.apply", "cmha_host.pending", "cmha_host.plan"]),
     ],
 )
 def test_others_ask_the_hosts_of_several_sites_by_one_job(master, begun, function, asked):

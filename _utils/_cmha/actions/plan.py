@@ -19,7 +19,7 @@ def report(opts, only, pair, verbose=False):
     opts = {**opts, "cmha_test": True}
     checked = preflight.preflighted(opts, only, pair)
     pairs = [
-        (each["site"]["site"], key_sharing.with_keys(_outline(model, each["site"]), each["facts"]))
+        (each["site"]["site"], _outline(model, each["site"], each["facts"]))
         for each in checked.sites
         for model in each["pairs"]
     ]
@@ -48,10 +48,13 @@ def report(opts, only, pair, verbose=False):
     return reports.make("plan", bool(errors), findings, sites=sites, errors=errors, **more)
 
 
-def _outline(pair: dict, site: dict) -> dict:
-    """With the Management Service's pair, whose warnings may concern a move of the server."""
+def _outline(pair: dict, site: dict, facts: dict) -> dict:
+    """With the Management Service's pair, whose warnings may concern a move of the server; and with
+    ``members``, the hosts on which preflight has seen Pacemaker run."""
     outlines = [site_list.outlined(each) for each in site["pairs"]]
-    return agents.with_agents(site_list.outlined(pair), {"pairs": outlines})
+    outline = agents.with_agents(site_list.outlined(pair), {"pairs": outlines})
+    members = [host for host, each in facts.items() if each["pacemaker_runs"]]
+    return {**key_sharing.with_keys(outline, facts), "members": members}
 
 
 def _without_told(planned: dict, told: list[Finding]) -> dict:
@@ -68,7 +71,7 @@ def plans(opts, pairs):
     What the orchestration would change on pairs' hosts and in their clusters; all pairs side by side.
 
     opts, pairs
-        See ``cmha_pair.health``.
+        See ``cmha_pair.health`` and ``_outline``.
 
     Returns a list of mappings: ``hosts``, by minion id a list of mappings with ``state``, ``sls``, ``name``,
     ``result``, ``changes`` and ``comment``; ``restart``, what a reload or a restart would apply to the
@@ -135,8 +138,7 @@ class _Plan(cmha_pair.Pair):
         ]
 
     def _of_the_cluster(self, hosts):
-        running = self.master.need(hosts, "crm.running")
-        host = next((each for each in hosts if running[each]), hosts[0])
+        host = next((each for each in hosts if each in self.pair["members"]), hosts[0])
         plan = self.master.need([host], "cmha_host.plan")[host]
         if orchestrated_stop.is_foreseen(self, plan):
             self.warnings += orchestrated_stop.list_doubts(self, plan)

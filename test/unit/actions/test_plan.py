@@ -34,11 +34,14 @@ def plan(master, pair, monkeypatch):
                 "service_|-f": state(None, {}, 6, "starts"),
                 "service_|-g": state(True, {}, 7),
             },
-            "crm.running": lambda host: host == "h2",
             "cmha_host.plan": lambda host: {"changes": {}, "effects": [], "of": host},
         }
     )
-    return lambda: cmha_plan.plans({}, [("east", copy.deepcopy(PAIR))])[0]
+
+    def plan(members=("h2",)):
+        return cmha_plan.plans({}, [("east", {**copy.deepcopy(PAIR), "members": members})])[0]
+
+    return plan
 
 
 def test_plan_tells_what_would_change_and_touches_nothing(plan, actions):
@@ -54,9 +57,8 @@ def test_plan_tells_what_would_change_and_touches_nothing(plan, actions):
     assert (planned["error"], actions) == (None, [])
 
 
-def test_a_plan_of_a_stopped_pair_asks_the_first_host(plan, pair):
-    pair.answers["crm.running"] = False
-    assert plan()["cluster"]["of"] == "h1"
+def test_a_plan_of_a_stopped_pair_asks_the_first_host(plan):
+    assert plan(members=())["cluster"]["of"] == "h1"
 
 
 def test_states_that_do_not_render_are_an_error(plan, pair):
