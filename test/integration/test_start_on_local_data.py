@@ -5,7 +5,7 @@ import pytest
 from guarded_host import Host, cib
 
 from _cmha.cib import record
-from _cmha.cloudera import store_note
+from _cmha.cloudera import roles, store_note
 
 ROOT = "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n"
 # What is mounted, and the lines of fstab. DATA is the service's directory, and ABOVE holds it.
@@ -238,3 +238,84 @@ def test_roles_on_the_standby_dont_change_the_record(with_store):
     become_standby(host)
     host.run("renew-record")
     assert host.cib.read_text() == before
+
+
+# --- such a store on shared storage --------------------------------------------------------------
+
+SHARED = "nas/hmon"
+
+
+@pytest.fixture
+def with_shared_store(host):
+    """The record is cms1's, and the host is cms2, which has no note of stores."""
+    host.write("data/store")
+    host.write(f"{SHARED}/1.sst", "history")
+    lay_out(host, NFS, "nas")
+    note_store(host, SHARED)
+    (host.folder / NOTE).unlink()
+    become_standby(host)
+    return host
+
+
+def show_empty_directory(host, layout):
+    lay_out(host, layout, "nas")
+    (host.folder / "nas").rename(host.folder / "before")
+    (host.folder / SHARED).mkdir(parents=True)
+
+
+def test_a_standby_without_the_mount_of_a_store_starts_no_role(with_shared_store):
+    host = with_shared_store
+    assert recorded_stores(host) == [f"{host.folder}/{SHARED}"]
+    show_empty_directory(host, NO_MOUNT)
+    assert f"{SHARED} isn't mounted on cms2" in refusal(host)
+    assert host.run("prepare-start").returncode == 1
+    assign(host, "SKIPPED=''", "SKIPPED=stores")
+    assert refusal(host) == ""
+
+
+def test_a_standby_with_another_export_for_a_store_starts_a_role_only_by_force(with_shared_store):
+    host = with_shared_store
+    show_empty_directory(host, [each.replace("filer", "old") for each in NFS])
+    assert "old:/cm/hmon on cms2" in refusal(host)
+    assert host.run("prepare-start", "force").returncode == 0
+    assert refusal(host) == ""
+
+
+@pytest.mark.parametrize("filer", ["filer", "192.0.2.9"])
+def test_a_standby_with_the_mount_of_a_store_starts(with_shared_store, filer):
+    lay_out(with_shared_store, [each.replace("filer", filer) for each in NFS], "nas")
+    assert refusal(with_shared_store) == ""
+
+
+def test_a_shared_store_that_was_removed_needs_no_mount(host):
+    lay_out(host, NFS, "nas")
+    note_store(host, SHARED)
+    assert recorded_stores(host) == []
+
+
+# --- a host without a minion ---------------------------------------------------------------------
+
+
+def test_without_a_minion_the_resource_agent_names_the_stores(with_store):
+    host, path = with_store, f"{with_store.folder}/{STORE}"
+    assign(host, "ROLES_AGENT=''", "ROLES_AGENT=bin/roles-agent")
+    host.play("roles-agent", '[ "$1" != stores ] || cat stores')
+    host.write("stores", f"{path}\n")
+    host.run("note-served", "again")
+    assert recorded_stores(host) == [path]
+    (host.folder / "stores").unlink()  # no role runs
+    host.run("note-served", "first")
+    assert recorded_stores(host) == [path]
+    host.write("stores")
+    host.run("note-served", "again")
+    assert recorded_stores(host) == []
+
+
+def test_with_a_minion_only_its_note_names_the_stores(with_store):
+    host = with_store
+    assign(host, "ROLES_AGENT=''", "ROLES_AGENT=bin/roles-agent")
+    host.play("roles-agent", '[ "$1" != stores ] || cat stores')
+    host.write("stores", f"{host.folder}/{STORE}\n")
+    host.write(f"var/cache/salt/minion/{roles.NOTE}")
+    host.run("note-served", "again")
+    assert recorded_stores(host) == []

@@ -93,6 +93,7 @@ HARMLESS = {
     "two names of one database": lambda host: name_database(host, host="DB.example.com:5432"),
     "a name that doesn't resolve": lambda host: name_database(host, host="unknown"),
     "another password": lambda host: name_database(host, password="other"),
+    "another user": lambda host: name_database(host, user="other"),
     "two names of one file server": lambda host: mount(host, "192.0.2.9:/cm"),
     "a directory that was made anew": replace_directory,
 }
@@ -129,6 +130,90 @@ def test_nothing_starts_by_itself_on_other_software_or_other_data(host, case):
 def test_only_a_certain_difference_counts(host, case):
     HARMLESS[case](host)
     assert ask_as(host, "pacemaker") == ALLOWS
+
+
+def serve_with_oracle(host, user):
+    name_database(host, type="oracle", user=user)
+    assert host.run("note-served", "first").returncode == 0
+
+
+def test_another_user_of_oracle_is_another_schema(host):
+    serve_with_oracle(host, "c##scm")
+    name_database(host, type="oracle", user="c##copy")
+    assert ask_as(host, "pacemaker") == REFUSES
+    assert "C##COPY" in host.journal
+
+
+@pytest.mark.parametrize("user", ["SCM", "proxy[scm]", "scm/s3cret"])
+def test_another_login_to_one_schema_of_oracle_starts(host, user):
+    serve_with_oracle(host, "scm")
+    name_database(host, type="oracle", name="another_service", user=user)
+    assert ask_as(host, "pacemaker") == ALLOWS
+
+
+def test_two_users_of_oracle_with_one_default_schema_start(host):
+    serve_with_oracle(host, "scm")
+    name_database(host, type="oracle", user="other")
+    with (host.folder / PROPERTIES).open("a") as file:
+        file.write("com.cloudera.cmf.orm.hibernate.default_schema=scm\n")
+    assert ask_as(host, "pacemaker") == ALLOWS
+
+
+def resolve_database(host, address, hosts_file="", is_edit_recent=False):
+    host.write("addresses", f"{address} db\n")
+    written = host.write("etc/hosts", hosts_file.format(address))
+    if not is_edit_recent:
+        os.utime(written, (0, 0))
+
+
+def move_database(host, address):
+    """Behind its name, which was 192.0.2.1, while the service serves."""
+    resolve_database(host, address)
+    assert host.run("note-served", "again").returncode == 0
+
+
+PINNED = "{} db.example.com DB # the database\n"
+
+
+def test_a_hosts_file_that_has_missed_a_move_of_the_database_is_refused(host):
+    move_database(host, "192.0.2.7")
+    host.write("addresses")  # a lookup that fails changes nothing
+    host.run("note-served", "again")
+    resolve_database(host, "192.0.2.1", PINNED)
+    assert ask_as(host, "pacemaker") == REFUSES
+    assert "/etc/hosts" in host.journal
+    assert "192.0.2.1" in host.run("compare", read(host, record.SERVED), "").stdout
+    assert (ask_as(host, "person"), ask_as(host, "pacemaker")) == (ALLOWS, ALLOWS)
+
+
+# After a move from 192.0.2.1 to 192.0.2.7
+FOLLOWING = {
+    "the hosts file has the new address": ("192.0.2.7", PINNED),
+    "the hosts file has another address of the database": ("198.51.100.7", PINNED),
+    "the hosts file has just been changed back": ("192.0.2.1", PINNED, True),
+    "DNS leads back": ("192.0.2.1", "# {0} db\n{0} db2 old-db\n"),
+}
+
+
+@pytest.mark.parametrize("case", FOLLOWING)
+def test_a_database_that_moves_behind_its_name_keeps_no_service_down(host, case):
+    move_database(host, "192.0.2.7")
+    resolve_database(host, *FOLLOWING[case])
+    assert ask_as(host, "pacemaker") == ALLOWS
+
+
+def test_an_address_to_which_the_database_has_returned_counts_again(host):
+    move_database(host, "192.0.2.7")
+    move_database(host, "192.0.2.1")
+    resolve_database(host, "192.0.2.1", PINNED)
+    assert ask_as(host, "pacemaker") == ALLOWS
+
+
+def test_a_host_with_its_own_address_of_the_database_changes_no_record(host):
+    before = host.cib.read_text()
+    (host.notes / "database").unlink()  # the peer has never served
+    move_database(host, "198.51.100.1")
+    assert host.cib.read_text() == before
 
 
 def test_a_pair_without_a_record_starts(host):

@@ -87,7 +87,8 @@ class Host:
         self.write("var/lib/dpkg/status")
         self.write("proc/self/mountinfo", "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n")
         text = render(name, peer, has_roles=has_roles, directories=str(self.folder / "data"))
-        for path in ("/run/", "/var/", "/etc/cloudera-scm-server/", "/etc/fstab", "/proc/self/"):
+        files = ("/etc/fstab", "/etc/hosts")
+        for path in ("/run/", "/var/", "/etc/cloudera-scm-server/", "/proc/self/", *files):
             text = text.replace(path, f"{self.folder}{path}")
         text = text.replace("\nPATH=", f"\nPATH={self.folder}/bin:{tools}:")
         # a busy machine mustn't look like a tool that hangs

@@ -88,8 +88,8 @@ def _unwatched_stores(pair: Pair, host: Host) -> Iterator[Finding]:
         return
     places = ", ".join(f"{role} in {path}" for role, path in unwatched)
     text = (
-        f"roles on {host.name} store data in directories that cmha doesn't check, and may start without "
-        f"that data after a failover: {places}"
+        f"roles on {host.name} store data in directories that cmha doesn't mount or heal, so a "
+        f"failover fails if the other host lacks that storage: {places}"
     )
     declared = [path for path, each in directories.items() if each.get("is_declared")]
     listed = ", ".join(map(_as_yaml, dict.fromkeys([*declared, *(path for _, path in unwatched)])))

@@ -5,10 +5,12 @@ begins with ``version=1``.
 
 ``cmha-served``
     What the service last served with: ``cloudera``, its version, and ``upgrading=1`` until a newer version
-    has served; ``db-type``, ``db-servers`` and ``db-name``; and for each directory ``shared=`` or
-    ``local=``, with its path, its source or its node, its inode and its time of change. On a disk that the
+    has served; ``db-type``, ``db-servers`` and ``db-name``, which is the schema with Oracle; ``db-left``, the
+    addresses that those servers have lost; and for each directory ``shared=`` or ``local=``,
+    with its path, its source or its node, its inode and its time of change. On a disk that the
     host mounts by itself, two more fields follow: ``local`` if it has data, or else ``empty``; and the node.
-    ``store=`` has the same fields, for a role's local store outside of those directories.
+    ``store=`` has the same fields, for a role's local store outside of those directories, and
+    ``shared-store=`` for such a store on shared storage.
 ``cmha-meant``
     The same for a start that a person has asked for, until that start has served.
 ``cmha-stopped``
@@ -29,6 +31,7 @@ from typing import NamedTuple
 from _cmha.cib import configuration
 
 SERVED, MEANT, STOPPED = "cmha-served", "cmha-meant", "cmha-stopped"
+_STORES = ("store", "shared-store")
 
 
 class Stop(NamedTuple):
@@ -47,7 +50,7 @@ def read(xml: str, name: str) -> str:
 def list_stores(value: str) -> list[str]:
     """The paths of the stores in ``cmha-served`` or ``cmha-meant``."""
     words = (each.partition(",")[0].partition("=") for each in value.split())
-    return [urllib.parse.unquote(path) for name, _, path in words if name == "store"]
+    return [urllib.parse.unquote(path) for name, _, path in words if name in _STORES]
 
 
 def read_stop(xml: str) -> Stop | None:

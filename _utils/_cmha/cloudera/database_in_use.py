@@ -59,6 +59,8 @@ def find_change(host: HostFiles) -> DatabaseChange | None:
         return None
     server, named = found
     at_start = _find_at_start(host, server)
+    if at_start and (change := _find_change_of_schema(host, at_start, named)):
+        return change
     if at_start == named:
         return None
     if at_start and not database.may_have_same_name(at_start, named):
@@ -108,16 +110,29 @@ def _find_server_and_database(host: HostFiles) -> tuple[running.Server, Database
     return (server, named) if server and named else None
 
 
+def _find_change_of_schema(
+    host: HostFiles, at_start: Database, named: Database
+) -> DatabaseChange | None:
+    used = versioned_json.load(_path(host), _VERSION).get("schema")
+    schema = needs_server.read_oracle_schema(host)
+    if not used or not schema or used == schema:
+        return None
+    return {"used": f"{used} at {at_start['host']}", "named": f"{schema} at {named['host']}"}
+
+
 def _find_at_start(host: HostFiles, server: running.Server) -> Database | None:
     noted = versioned_json.load(_path(host), _VERSION)
     process = [server.pid, server.ticks]
     if noted.get("process") == process:
         return noted.get("database")
     # the file first: a change that comes in between then shows in its time
-    named = needs_server.read_database(host)
+    named, schema = needs_server.read_database(host), needs_server.read_oracle_schema(host)
     at_start = named if _find_last_change(host) < server.began else None
+    noted = {"process": process, "database": at_start}
+    if at_start and schema:
+        noted["schema"] = schema
     with contextlib.suppress(OSError):
-        versioned_json.save(_path(host), _VERSION, {"process": process, "database": at_start})
+        versioned_json.save(_path(host), _VERSION, noted)
     return at_start
 
 

@@ -29,6 +29,8 @@ _FILE_IN_URL = re.compile(
 )
 # After a wrong or lost separator, a path goes on with the next option, which may be the password
 _PATH = re.compile(r"(/[\w./+@~-]*)(?:[;?,][\w.-]+=.*)?")
+# PROXY[USER] logs in as USER
+_ORACLE_USER = re.compile(r"[^[]*\[([\w$#]+)\]|([\w$#]+)")
 _PATH_VARIABLES = ("JAVA_HOME", "CMF_JDBC_DRIVER_JAR")
 _NEXT_COMMAND = re.compile(r"[\n;&|].*|\s[^=]*=.*|=.*", re.DOTALL)
 # Of a file with which the server may start all the same
@@ -72,6 +74,16 @@ def find_login(properties: dict[str, str]) -> tuple[str | None, str | None]:
     user = properties.get("orm.hibernate.connection.username") or properties.get("db.user")
     password = properties.get("orm.hibernate.connection.password") or properties.get("db.password")
     return user, None if properties.get("db.password_script") else password or ""
+
+
+def read_oracle_schema(host: HostFiles) -> str | None:
+    """As ``name_oracle_schema`` of the start guard. ``None`` with another database."""
+    named, properties = read_database(host), read_properties(host)
+    if not named or named.get("type") != "oracle":
+        return None
+    written = properties.get("orm.hibernate.default_schema") or find_login(properties)[0]
+    found = _ORACLE_USER.fullmatch((written or "").strip())
+    return (found[1] or found[2]).upper() if found else None
 
 
 def find_files(host: HostFiles) -> dict[str, File]:

@@ -1,6 +1,6 @@
 """
-A host's note of the stores that its roles have on a local disk, outside of the directories that cmha watches.
-The start guard takes them into the pair's record.
+A host's note of the stores that its roles have outside of the directories that cmha watches: those with data
+on a local disk, and those on a network mount. The start guard takes them into the pair's record.
 
 Each line has a role's type, a blank and a path. Only a running role shows its stores, so its lines stay
 while it is stopped.
@@ -35,7 +35,7 @@ def find(host: HostFiles, noted: Paths, in_use: set[str], declared: Collection[s
             found[role] = [
                 store["path"]
                 for store in its
-                if store.get("is_local")
+                if (store.get("is_local") or not disks.is_local(store["real"]))
                 and store["path"].isprintable()
                 and not any(stores.holds(path, real, store) for path, real in watched)
             ]

@@ -63,18 +63,26 @@ describe_database() {
     case $(say "$type" | tr '[:upper:]' '[:lower:]') in
         mysql | mariadb) type=mysql port=3306 ;;
         postgresql) type=postgresql port=5432 ;;
-        oracle) type=oracle port=1521 name='' servers=$(list_oracle_servers "$servers") ;; # one has many names
+        oracle) type=oracle port=1521 name=$(name_oracle_schema) servers=$(list_oracle_servers "$servers") ;;
         *) return 0 ;;
     esac
     servers=$(say "${servers%%[?;&/]*}" | tr -d ' ' | tr ',[:upper:]' '\n[:lower:]' | sed -E "/:[0-9]+\$/! s/\$/:$port/")
     if ! say "$servers" | grep -qvxE '([a-z0-9_.-]+|\[[0-9a-f:.]+\]):[0-9]+'; then
-        name=$(say "${name%%[?;&]*}" | grep -xE '[A-Za-z0-9_$-]+')
+        name=$(say "${name%%[?;&]*}" | grep -xE '[A-Za-z0-9_$#-]+')
         say "db-type=$type db-servers=$(say "$servers" | paste -sd ,)${name:+ db-name=$name}"
     fi
 }
 
 setting() { # of settings; the last one counts
     say "$settings" | sed -nE "s/\\s+\$//; s/^\\s*com\\.cloudera\\.cmf\\.$1(\\s*[=:]|\\s)\\s*//p" | tail -n 1
+}
+
+# One database of Oracle's has many names, but each user has a schema of its own. PROXY[USER] logs in as USER.
+name_oracle_schema() {
+    local key
+    for key in orm.hibernate.default_schema orm.hibernate.connection.username db.user; do
+        setting "$key"
+    done | grep -m 1 . | sed -E 's/^[^[]*\[(.*)\]$/\1/' | grep -xE '[A-Za-z0-9_$#]+' | tr '[:lower:]' '[:upper:]'
 }
 
 list_oracle_servers() { # of a descriptor, or of HOST:PORT:SID. A word alone is an alias.
@@ -92,6 +100,29 @@ resolve() { # prints the addresses and ports of the servers $1. Fails unless eac
     done
 }
 
+list_addresses() { # of the servers $1, one to a line
+    local found
+    found=$(resolve "$1") && [ -n "$found" ] && say "$found" | cut -d ' ' -f 1 | sort -u
+}
+
+# Prints db-left=, with the addresses that the servers $1 have lost while the service has served. Only what one host
+# has seen change counts, since each host may reach one database at an address of its own.
+describe_left_addresses() {
+    local left now
+    left=$(field db-left "$served")
+    if now=$(list_addresses "$1"); then
+        left=$({ cat "$ADDRESS_NOTE"; say "$left" | tr , '\n'; } | grep . | grep -vxF "$now" |
+            sort -u | head -n "$MOST_LEFT_ADDRESSES" | paste -sd ,)
+        say "$now" >"$ADDRESS_NOTE"
+    fi
+    say "${left:+db-left=$left}"
+} 2>/dev/null
+
+is_in_old_hosts_file() { # the first of the servers $1. The record may not know yet of a move that was just entered.
+    [ -n "$(find -L /etc/hosts -mmin +"$CATCH_UP_MINUTES")" ] &&
+        sed -E 's/#.*//; s/^\s*\S+//' /etc/hosts | tr -s '[:space:]' '\n' | grep -qixF -e "${1%%:*}"
+} 2>/dev/null
+
 # --- the directories ---
 
 list_directories() {
@@ -99,9 +130,23 @@ list_directories() {
     [ ! -x "$ROLES_AGENT" ] || timeout "$TOOL_SECONDS" "$ROLES_AGENT" directories
 }
 
-describe_stores() { # those of the note that still have data on a local disk
-    sed -n 's,^[^ ]* /,/,p' "$STORE_NOTE" 2>/dev/null | sort -u | describe_directories store= |
-        sed -nE '/^(local|store)=|,local,[^,]*$/ s/^[a-z]+=/store=/p'
+# Those that still have data on a local disk, and those that still exist on shared storage
+describe_stores() {
+    list_stores | sort -u | describe_directories '(shared-)?store=' | sed -nE '
+        /^(shared-)?store=/ { p; d; }
+        /^local=|,local,[^,]*$/ s/^[a-z]+=/store=/p
+        /^shared=[^,]*,[^,]*,[0-9]+,[1-9][0-9]*$/ s/^shared=/shared-store=/p'
+}
+
+list_stores() { # without a minion, by the resource agent; or by the record, while no role has one open
+    local word
+    if [ -e "$STORE_NOTE" ] || [ -e "$ROLES_NOTE" ]; then
+        sed -n 's,^[^ ]* /,/,p' "$STORE_NOTE" 2>/dev/null
+    elif [ -x "$ROLES_AGENT" ] && ! timeout "$TOOL_SECONDS" "$ROLES_AGENT" stores; then
+        for word in $(pick_words '(shared-)?store=' | sed 's/^[^=]*=//; s/,.*//'); do
+            say "$(decode "$word")"
+        done
+    fi
 }
 
 describe_directories() { # on standard input. One that doesn't answer keeps the record's word that begins with $1.

@@ -96,7 +96,7 @@ find_differences() {
 }
 
 is_mount_lost() {
-    say "$differences" | grep -q "^mounts|[^|]*|.* isn't mounted on "
+    say "$differences" | grep -qE "^(mounts|stores)\\|[^|]*\\|.* isn't mounted on "
 }
 
 compare_with() {
@@ -107,8 +107,8 @@ compare_with() {
         compare_database "$1"
         for word in $1; do
             case $word in
-                shared=* | local=*) compare_directory "$word" 'local data' ;;
-                store=*) compare_directory "$word" stores ;;
+                shared=* | local=*) compare_directory "$word" mounts 'local data' ;;
+                store=* | shared-store=*) compare_directory "${word%%[-=]*}=${word#*=}" stores stores ;;
             esac
         done
     } | grep -vE "^($SKIPPED)\\|"
@@ -143,6 +143,19 @@ compare_database() {
     if are_two "$(field db-type "$own")" "$(field db-type "$1")" || are_two "$(field db-name "$own")" "$name" ||
         are_two_servers "$(field db-servers "$own")" "$servers"; then
         say "database|$PROPERTIES|db.properties on $NODE names $(name_database "$own"), but the service last ran with $(name_database "$1")"
+    else
+        compare_addresses "$(field db-servers "$own")" "$(field db-left "$1")"
+    fi
+}
+
+# Whether this host's /etc/hosts still leads the servers $1 to the addresses $2, which the database has left. DNS
+# doesn't count: it may lead back there after a failover of the database.
+compare_addresses() {
+    local own
+    if [ -z "$2" ] || ! is_in_old_hosts_file "$1" || ! own=$(list_addresses "$1"); then
+        return
+    elif ! say "$own" | grep -qvxF "$(say "$2" | tr , '\n')"; then
+        say "database|$PROPERTIES|/etc/hosts on $NODE maps ${1%%:*} to $(say "$own" | paste -sd ,), but the database has moved away from that address"
     fi
 }
 
@@ -164,8 +177,9 @@ are_two_servers() { # one server may have several names
     own=$(resolve "$1") && other=$(resolve "$2") && ! say "$own" | grep -qxF "$other"
 }
 
-compare_directory() { # with the record's word $1; $2 is the item of its local data
-    local kind="${1%%=*}" item="$2" path place inode changed weight node own own_place own_inode own_changed own_node
+compare_directory() { # with the record's word $1; $2 is the item of its mount, and $3 that of its local data
+    local kind="${1%%=*}" of_mount="$2" of_data="$3"
+    local path place inode changed weight node own own_place own_inode own_changed own_node
     # shellcheck disable=SC2046 # one word each
     set -- $(say "${1#*=}" | tr , ' ')
     path=$(decode "$1") place=$2 inode=$3 changed=$4 weight=$5 node=$6
@@ -183,15 +197,15 @@ compare_directory() { # with the record's word $1; $2 is the item of its local d
             # Two names may be those of one file system, but a directory's time of change never goes back.
             is_other_inode "$inode" "$own_inode" || [ "$own_changed" -lt $((changed - SETTLED_SECONDS)) ] || return 0
             is_mounted_by_cluster "$path" ||
-                say "mounts|$path|$path is $(decode "$own_place") on $NODE, but the service last ran with $(decode "$place")"
+                say "$of_mount|$path|$path is $(decode "$own_place") on $NODE, but the service last ran with $(decode "$place")"
             ;;
         shared-*)
             is_same_inode "$inode" "$own_inode" ||
-                say "mounts|$path|$path isn't mounted on $NODE, but the service last ran with $(decode "$place")"
+                say "$of_mount|$path|$path isn't mounted on $NODE, but the service last ran with $(decode "$place")"
             ;;
         *)
             is_same_inode "$inode" "$own_inode" ||
-                say "$item|$path|the data in $path are on a local disk of $(decode "${node:-$place}"), which $NODE doesn't use"
+                say "$of_data|$path|the data in $path are on a local disk of $(decode "${node:-$place}"), which $NODE doesn't use"
             ;;
     esac
 }
@@ -241,7 +255,7 @@ note_version() {
 
 # The service serves on this host. What has changed on the disk since its start is not what it serves with.
 note_served() {
-    local began own
+    local began own left
     began=$(find_beginning) || return 0
     own=$(describe_host)
     if [ "$(find_installation)" -gt "$began" ] || is_older_build "$(field cloudera "$own")"; then
@@ -250,7 +264,8 @@ note_served() {
     if [ "$(stat -L -c %Z "$PROPERTIES" 2>/dev/null || echo 0)" -gt "$began" ]; then
         own=$(keep_words db- "$own")
     fi
-    write_served "$own"
+    left=$(describe_left_addresses "$(field db-servers "$own")")
+    write_served "$(drop_words db-left= "$own")${left:+ $left}"
     # an older process says nothing of a start that is still to come
     if [ -n "$meant" ] && [ "$1" = first ]; then
         write_property cmha-meant ''
@@ -285,5 +300,5 @@ write_served() { # unless only times have changed: each change of the CIB makes 
 
 without_times() {
     # shellcheck disable=SC2086 # one word each
-    printf '%s\n' $1 | sed -E '/^(shared|local|store)=/ s/,[^,]*//3' | sort
+    printf '%s\n' $1 | sed -E '/^(shared|local|store|shared-store)=/ s/,[^,]*//3' | sort
 }

@@ -263,7 +263,7 @@ def test_discovery_enters_no_automount_and_no_network_mount(world, monkeypatch, 
     assert [each for each in entered if "a b" in each] == []
 
 
-# --- the note of local stores, for the start guard ------------------------------------------------
+# --- the note of stores, for the start guard ------------------------------------------------------
 
 LOCAL_STORE = [MOVED, on("a", "write", f"{STORE}/ts/1.sst", "x")]
 
@@ -300,9 +300,14 @@ def test_a_local_store_that_makes_the_pair_poor_is_noted_and_told_once(world, no
     assert notes.told == 1
 
 
+def test_a_store_on_nfs_is_noted_too(world, notes):
+    world.status("agent", [MOVED, on("ab", mount, "/data")])
+    assert (notes.renew(world), notes.told) == ({"HOSTMONITOR": [STORE]}, 1)
+
+
 NOT_NOTED = {
     "without data": [MOVED],
-    "on NFS": [*LOCAL_STORE, on("ab", mount, "/data")],
+    "on NFS, and in pillar": [MOVED, on("ab", mount, "/data"), pillar("/data")],
     "below a directory in pillar": [*LOCAL_STORE, pillar("/data")],
     "in a usual directory": [
         runs(conf=settings(MONITOR)),
@@ -337,16 +342,19 @@ def test_a_store_that_its_role_has_left_isnt_noted_any_more(world, notes):
     assert (notes.renew(world), notes.told) == ({}, 2)
 
 
-@pytest.mark.parametrize(("kind", "paths"), [("xfs", ["/a b"]), ("nfs4", []), ("autofs", [])])
+@pytest.mark.parametrize("word", ["store", "shared-store"])
+@pytest.mark.parametrize(("kind", "paths"), [("xfs", ["/a b"]), ("nfs4", ["/a b"]), ("autofs", [])])
 def test_status_has_the_guard_compare_a_store_where_a_look_mounts_nothing(
-    world, load_file, kind, paths
+    world, load_file, kind, paths, word
 ):
     world.status("agent", [on("b", mount, "/a b", kind)])
     salt = {"start_guard.list_differences": lambda _served, _meant, directories, **_: directories}
     module = load_file("host/cloudera/cmha_needs.py", salt=salt)
     module._HOST = HostFiles(str(world.hosts["b"].root))
-    xml = cib("started", "stopped", cmha_served="version=1 store=%2fa%20b,a,0,1")
+    xml = cib("started", "stopped", cmha_served=f"version=1 {word}=%2fa%20b,a,0,1")
     assert module._compare(xml, {}, []) == paths
+    listed = {"/a b": {"real": "/a b", "error": None, "unmounted": "/a b"}}
+    assert module._compare(xml, listed, []) == []  # a start mounts it
 
 
 # --- local data ----------------------------------------------------------------------------------

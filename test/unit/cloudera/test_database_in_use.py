@@ -120,6 +120,22 @@ def test_a_new_password_or_another_name_of_the_address_is_no_change(host, change
     assert host.change() is None
 
 
+@pytest.mark.parametrize(
+    ("kind", "user", "change"),
+    [
+        ("oracle", "copy", {"used": "SCM at old", "named": "COPY at old"}),
+        ("oracle", "SCM", None),
+        ("oracle", "proxy[scm]", None),
+        ("oracle", "copy/s3cret", None),
+        ("postgresql", "copy", None),
+    ],
+)
+def test_only_with_oracle_another_user_is_another_database(host, kind, user, change):
+    serving(host, kind=kind)
+    host.name(kind=kind, more=f"com.cloudera.cmf.db.user={user}\n")
+    assert host.change() == change
+
+
 @pytest.mark.parametrize(("name", "is_other"), [("cms1", False), ("new", True)])
 def test_localhost_is_this_host_and_no_other(host, name, is_other):
     host.name("localhost")

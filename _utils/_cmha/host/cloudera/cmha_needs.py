@@ -105,21 +105,22 @@ def _compare(cib: str, directories: dict[str, Any], cluster_mounts: list[str]) -
         for path, each in directories.items()
         if not (each["error"] or each["unmounted"])
     }
+    stores = [each for each in record.list_stores(f"{served} {meant}") if each not in directories]
     as_they_stay = [
         path
-        for path, real in {**_find_local(record.list_stores(f"{served} {meant}")), **usable}.items()
+        for path, real in {**_resolve_safe(stores), **usable}.items()
         if not any(is_within(it, point) for it in (path, real) for point in cluster_mounts)
     ]
     is_judged = not configuration.maintenance(cib)["on"]
     return start_guard.list_differences(served, meant, as_they_stay, is_judged=is_judged)
 
 
-def _find_local(paths: list[str]) -> dict[str, str]:
-    """The real path of each that is behind no network mount and no automount."""
+def _resolve_safe(paths: list[str]) -> dict[str, str]:
+    """The real path of each in which a look mounts nothing."""
     if not paths:
         return {}
     disks = _HOST.disks()
-    return {path: real for path in paths if disks.is_local(real := disks.resolve(path))}
+    return {path: disks.resolve(path) for path in paths if not disks.awaits_automount(path)}
 
 
 def list_mount_points(role: str, declared: Collection[str]) -> list[str]:

@@ -1,4 +1,4 @@
-"""Tells the start guard of the roles' local stores, which it can't find itself."""
+"""Tells the start guard of the roles' stores outside of the directories that it watches."""
 
 from __future__ import annotations
 
