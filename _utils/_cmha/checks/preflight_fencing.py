@@ -7,7 +7,7 @@ Pure functions. Each gets a case of ``cmha_preflight``, a pair and its hosts' fa
 from _cmha.checks import host_findings
 from _cmha.corosync import quorum_device
 from _cmha.fencing import devices as cmha_fencing
-from _cmha.fencing import manual, passwords, secret_files
+from _cmha.fencing import manual, secret_files
 from _cmha.fencing.sbd import SOFTDOG
 from _cmha.pacemaker import values as cib_values
 from _cmha.util.findings import ERROR, WARNING, Finding, only_host
@@ -64,9 +64,8 @@ def weak(case):
 
 
 def open_passwords(case):
-    """Those that cmha can't keep in files, or off a command line."""
-    pacemaker = case.pair["pacemaker"]
-    in_cib = [
+    """Those that cmha can't keep in files."""
+    return [
         Finding(
             "fence-password-in-cib",
             WARNING,
@@ -75,20 +74,8 @@ def open_passwords(case):
             "params_sets",
             subject=name,
         )
-        for name in secret_files.list_with_secrets_in_sets(pacemaker)
+        for name in secret_files.list_with_secrets_in_sets(case.pair["pacemaker"])
     ]
-    on_command_line = [
-        Finding(
-            "fence-password-on-command-line",
-            WARNING,
-            f"the password of the template {name} is on ipmitool's command line, which every user of the "
-            "host can read",
-            "set it in each device's own params in pillar, not in a template",
-            subject=name,
-        )
-        for name in passwords.list_shown_by_ipmitool(pacemaker["templates"])
-    ]
-    return in_cib + on_command_line
 
 
 def missing_devices(case):

@@ -2,8 +2,7 @@
 The passwords of fence devices. What Pacemaker is told, it shows and logs; so each host has a device's
 passwords in files of its own, which the agent reads. For those that it can't, see ``secret_files``.
 
-Pure functions. Sources: the library of fence-agents; cluster-glue's ``external/ipmi``, "passwd_method";
-ipmitool's ``lib/ipmi_main.c``, the options ``-E``, ``-K`` and ``-y``.
+Pure functions. Sources: the library of fence-agents; cluster-glue's ``external/ipmi``, "passwd_method".
 """
 
 import re
@@ -12,7 +11,7 @@ from collections import namedtuple
 from collections.abc import Callable
 
 from _cmha.cib.document import Document
-from _cmha.fencing import secret_files
+from _cmha.fencing import ipmitool, secret_files
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import values as cib_values
 from _cmha.util.mappings import mapping, overlaid
@@ -48,10 +47,8 @@ _GLUE = {
     )
 }
 
-# These agents give ipmitool a password as an argument, which every user can see. So they are given none, and
-# call the password's program in the place of ipmitool.
-_CALLS_IPMITOOL = re.compile(r"(stonith:)?fence_(ipmilan|ipmilanplus|idrac|ilo[345]|imm)")
-_TOOL, _USUAL_TOOL = "ipmitool_path", "/usr/bin/ipmitool"
+# The agents of ``ipmitool`` call the password's program in its place
+_TOOL = "ipmitool_path"
 _SCRIPTS = ("password_script", "passwd_script")
 # Without arguments it still prints the password, for a CIB that has it as a script yet. The last of
 # ipmitool's options for a password counts. Agents drop blanks at a password's end. The agent passes the path
@@ -70,9 +67,8 @@ _AS_IPMITOOL = """if [ $# -gt 0 ]; then
     exit 1
 fi
 """
-KEY = "hexadecimal_kg"
+KEY = ipmitool.KEY
 _KEY_ENDING = ".kg"
-_HEX_KEY = re.compile(r"([0-9a-fA-F]{2}){1,20}")
 
 _SAID = {way.param for ways in (_FENCE_AGENTS, *_GLUE.values()) for way in ways}
 _READ = {way.reads for ways in (_FENCE_AGENTS, *_GLUE.values()) for way in ways}
@@ -170,19 +166,9 @@ def in_files(primitives, templates, short=()):
     for name in told.keys() & {*changed, *short}:
         agent = fence_device.template(told[name], templates).get("agent", told[name].get("agent"))
         has_password = not {"password", "passwd"}.isdisjoint(mapping(told[name].get("params")))
-        if _CALLS_IPMITOOL.fullmatch(str(agent)) and not has_password:
+        if ipmitool.is_called_by(agent) and not has_password:
             told[name] = _with_file_of_key(name, _with_file_as(told[name], _TOOL, _SCRIPTS))
     return told
-
-
-def list_shown_by_ipmitool(templates: dict) -> list[str]:
-    """The templates whose password a wrapper gives to an agent that puts it on ipmitool's command line."""
-    return [
-        name
-        for name, each in templates.items()
-        if _CALLS_IPMITOOL.fullmatch(str(each.get("agent")))
-        and not {"password", "passwd"}.isdisjoint(mapping(each.get("params")))
-    ]
 
 
 def _with_file_of_key(device: str, primitive: dict) -> dict:
@@ -194,19 +180,6 @@ def _with_file_of_key(device: str, primitive: dict) -> dict:
 
 def _has_key(params: dict) -> bool:
     return _is_plain(params.get(KEY)) and not is_there(params[KEY])
-
-
-def _hand_over_key(key: str) -> str:
-    """What the password's program sources. ipmitool takes the key's bytes from its environment, where a zero
-    would end them, and fills them up with zeros."""
-    raw = bytes.fromhex(key).rstrip(b"\0") if _HEX_KEY.fullmatch(key) else None
-    if raw is None or b"\0" in raw:
-        return f'{_MARK}set -- "$@" -y {shlex.quote(key)}\n'
-    octal = "".join(f"\\{byte:03o}" for byte in raw)
-    # the dot keeps a line break at the key's end
-    return (
-        f'{_MARK}key=$(printf \'{octal}.\') && export IPMI_KGKEY="${{key%.}}" && set -- "$@" -K\n'
-    )
 
 
 def as_script(
@@ -264,9 +237,9 @@ def kept(device, agent, params):
     and ``mode``; ``param``, the parameter that pillar has it in; and ``password``.
     """
     ways = _ways(agent, params)
-    stands_for_tool = _CALLS_IPMITOOL.fullmatch(agent) and any(it.reads in _SCRIPTS for it in ways)
+    stands_for_tool = ipmitool.is_called_by(agent) and any(it.reads in _SCRIPTS for it in ways)
     if stands_for_tool and _has_key(params):
-        ways.append(_Way(KEY, KEY, {}, _KEY_ENDING, _hand_over_key, 0o600))
+        ways.append(_Way(KEY, KEY, {}, _KEY_ENDING, ipmitool.hand_over_key, 0o600))
     return [
         {
             "device": device,
@@ -282,10 +255,11 @@ def kept(device, agent, params):
 
 def _content(way, agent, params):
     content = way.content(str(params[way.param]))
-    if way.reads not in _SCRIPTS or not _CALLS_IPMITOOL.fullmatch(agent):
+    if way.reads not in _SCRIPTS or not ipmitool.is_called_by(agent):
         return content
-    tool = str(params.get(_TOOL, _USUAL_TOOL))
-    as_ipmitool = _AS_IPMITOOL.format(tool=shlex.quote(_USUAL_TOOL if is_there(tool) else tool))
+    own = str(params.get(_TOOL, ipmitool.USUAL_PATH))
+    tool = ipmitool.USUAL_PATH if is_there(own) else own
+    as_ipmitool = _AS_IPMITOOL.format(tool=shlex.quote(tool))
     return content.replace(_MARK, _MARK + as_ipmitool, 1)
 
 

@@ -16,6 +16,7 @@ import shlex
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from _cmha.fencing import ipmitool
 from _cmha.pacemaker import fence_agents, fence_device, values
 from _cmha.util import masking
 from _cmha.util.mappings import mapping
@@ -30,7 +31,8 @@ _SWITCHES = ("", "true", "false", "yes", "no", "on", "off", "1", "0")
 _RESERVES_DISKS = ("stonith:fence_scsi", "stonith:fence_mpath")
 
 # Only the shell's builtins get a secret, and no here-document, which may be a temporary file.
-# Pacemaker adds the node's name as port, but not for a plugin that it calls itself.
+# Pacemaker adds the node's name as port, but not for a plugin that it calls itself. By its own default,
+# external/ipmi would put the password on ipmitool's command line; a later line overrides this one.
 _WRAPPER = """program=${{0%/*}}/{program} plugin={plugin}
 [ $# -eq 0 ] || exec "$program" "$@"
 lines= node= port=
@@ -47,6 +49,7 @@ while IFS= read -r line || [ -n "$line" ]; do
 done
 {{
     [ -z "$plugin" ] || printf 'plugin=%s\\n' "$plugin"
+    [ "$plugin" != external/ipmi ] || printf 'passwd_method=env\\n'
     [ -z "$port" ] || [ "$port" = "$node" ] || printf 'port=%s\\n' "$port"
     printf '%s' "$lines"
 }} | "$program"
@@ -164,6 +167,8 @@ def kept(sections: Sections) -> list[dict[str, Any]]:
         line = " ".join(secret.value.splitlines())
         of_secret = {"device": secret.owner, "param": secret.param, "password": line}
         content = f"{values.MARK_OF_FILES}{line}\n"
+        if secret.param == ipmitool.KEY and ipmitool.is_called_by(secret.agent):
+            content = ipmitool.hand_over_key(line)
         wrapper = _write_wrapper(secret.agent)
         found += [
             {**of_secret, "file": secret.file, "content": content, "mode": 0o600},
@@ -173,8 +178,10 @@ def kept(sections: Sections) -> list[dict[str, Any]]:
 
 
 def _write_wrapper(agent: str) -> str:
-    return values.MARK_OF_FILES + _WRAPPER.format(
+    script = ipmitool.WRAPPER if ipmitool.is_called_by(agent) else _WRAPPER
+    return values.MARK_OF_FILES + script.format(
         program=fence_agents.program(agent) or fence_agents.CALLS_PLUGINS,
         plugin=shlex.quote(fence_agents.plugin(agent) or ""),
         place=shlex.quote(values.PLACE_OF_PASSWORDS),
+        tool=ipmitool.USUAL_PATH,
     )

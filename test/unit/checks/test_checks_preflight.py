@@ -556,29 +556,6 @@ def test_a_password_that_a_set_puts_into_the_cib_is_told(judge, facts, agent, pa
     assert "secret" not in str(warnings)
 
 
-@pytest.mark.parametrize(
-    ("agent", "of_template", "own", "is_told"),
-    [
-        ("fence_ipmilan", {"password": "hunter2"}, {}, True),
-        ("fence_ilo5", {"passwd": "hunter2"}, {}, True),
-        ("fence_ipmilan", {}, {"password": "hunter2"}, False),
-        ("fence_redfish", {"password": "hunter2"}, {}, False),
-    ],
-)
-def test_a_templates_password_on_ipmitools_command_line_is_told(  # noqa: PLR0917
-    judge, facts, agent, of_template, own, is_told
-):
-    params = {**of_template, "pcmk_delay_max": "10s"}
-    pacemaker = {
-        "templates": {"t": {"agent": f"stonith:{agent}", "params": params}},
-        "primitives": {"f": {"agent": "@t", "params": own}},
-    }
-    _, warnings = judge(facts, with_("pairs:cms:pacemaker", pacemaker))
-    told = [each for each in warnings if "ipmitool's command line" in each]
-    assert len(told) == int(is_told)
-    assert "hunter2" not in str(warnings)
-
-
 @pytest.mark.parametrize(("keys", "same"), [("aa", True), ("ab", False), (("a", None), True)])
 def test_hosts_with_different_keys_would_not_hear_each_other(judge, facts, keys, same):
     for each, key in zip(facts.values(), keys):

@@ -32,15 +32,33 @@ AGENT = """#!/bin/sh
 tee "$0.input" | grep -x 'ends=1' && { cat "$0.input" >&2; exit 1; }
 exit 0
 """
+# It calls ipmitool as fence_ipmilan does
+IPMI_AGENT = """#!/bin/sh
+[ $# -eq 0 ] || { echo "arguments: $*"; exit 0; }
+while IFS= read -r line; do
+    case $line in
+        ipmitool_path=*) tool=${line#*=} ;;
+        password=* | passwd=*) password=${line#*=} ;;
+        password_script=*) script=${line#*=} ;;
+        hexadecimal_kg=*) key=${line#*=} ;;
+        use_sudo=*) sudo='env -i' ;;
+    esac
+done
+[ -z "$script" ] || password=$("$script")
+$sudo "$tool" -P "$password" ${key:+-y "$key"} power status
+"""
+TOOL = """#!/bin/sh
+printf '%s\\n' "$IPMITOOL_PASSWORD" "$IPMI_KGKEY" "$*" > "$0.input"
+"""
 
 
 def pillar_with(agent, params):
     return with_("pairs:cms:pacemaker:primitives:pdu", {"agent": agent, "params": params})
 
 
-def with_template(in_template, in_device):
+def with_template(in_template, in_device, agent=AWS):
     pacemaker = {
-        "templates": {"cloud": {"agent": AWS, "params": in_template}},
+        "templates": {"cloud": {"agent": agent, "params": in_template}},
         "primitives": {"pdu": {"agent": "@cloud", "params": in_device}},
     }
     return with_("pairs:cms:pacemaker", pacemaker)
@@ -212,8 +230,9 @@ def host(monkeypatch, tmp_path, declare):
     """cms1, with its directories below ``tmp_path``. Programs really run."""
     place, programs = tmp_path / "fencing", tmp_path / "sbin"
     programs.mkdir()
-    for name in ("fence_aws", "fence_legacy"):
-        (programs / name).write_text(AGENT)
+    scripts = {"fence_aws": AGENT, "fence_legacy": AGENT, "fence_ipmilan": IPMI_AGENT, "tool": TOOL}
+    for name, script in scripts.items():
+        (programs / name).write_text(script)
         (programs / name).chmod(0o755)
     its = SimpleNamespace(place=place, programs=programs, cib=EMPTY)
     its.wrapper, its.file = programs / "fence_cmha-fence_aws", place / "pdu@secret_key"
@@ -223,7 +242,9 @@ def host(monkeypatch, tmp_path, declare):
         return {"retcode": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
 
     def set_pillar(agent=AWS, **params):
-        pillar = pillar_with(agent, params)
+        use(pillar_with(agent, params))
+
+    def use(pillar):
         monkeypatch.setattr(cmha_fencing, "__pillar__", {"cmha": pillar})
         its.declared = declare(pillar)
         its.params = its.declared["primitives"]["pdu"]["params"]
@@ -241,7 +262,7 @@ def host(monkeypatch, tmp_path, declare):
     monkeypatch.setattr(crm, "version", lambda: "2.1.5")
     monkeypatch.setattr(crm, "query", lambda: configuration.masked_xml(its.cib))
     monkeypatch.setattr(crm, "query_live", lambda: its.cib)
-    its.set_pillar = set_pillar
+    its.set_pillar, its.use = set_pillar, use
     its.got = lambda name="fence_aws": (programs / f"{name}.input").read_text().splitlines()
     set_pillar(secret_key=SECRET)
     return its
@@ -358,3 +379,91 @@ def test_a_device_keeps_its_secret_if_only_the_cib_is_applied(host):
     }
     cmha_fencing.keep_passwords()
     assert crm_change._with_stored_secrets(host.declared) == host.declared
+
+
+# --- agents that call ipmitool ---
+
+
+def call_ipmi_device(host, in_template, in_device):
+    """As Pacemaker does. Returns ipmitool's password and key from its environment, and its arguments."""
+    own = {"ipmitool_path": str(host.programs / "tool"), **in_device}
+    host.use(with_template(in_template, own, "stonith:fence_ipmilan"))
+    cmha_fencing.keep_passwords()
+    params = {**host.declared["templates"]["cloud"]["params"], **host.params}
+    lines = (f"{name}={value}" for name, value in params.items())
+    done = call(host.programs / "fence_cmha-fence_ipmilan", *lines)
+    assert (done.returncode, done.stderr) == (0, "")
+    return host.got("tool")
+
+
+@pytest.mark.parametrize(
+    ("in_template", "in_device", "password"),
+    [
+        ({"password": SECRET}, {}, SECRET),
+        ({"passwd": SECRET}, {}, SECRET),
+        ({"password": SECRET}, {"use_sudo": "1"}, SECRET),
+        ({"password": '"as the agent reads it" '}, {}, "as the agent reads it"),
+        ({"password": SECRET}, {"password": "its own"}, "its own"),
+    ],
+)
+def test_a_templates_password_is_not_on_ipmitools_command_line(
+    host, in_template, in_device, password
+):
+    *in_environment, arguments = call_ipmi_device(host, in_template, in_device)
+    assert in_environment == [password, ""]
+    assert set(arguments.split()) == {"-P", "power", "status", "-E"}
+
+
+@pytest.mark.parametrize(
+    ("in_template", "in_device"),
+    [
+        ({"password": "pw", "hexadecimal_kg": "6b6579"}, {}),
+        ({"password": "pw"}, {"hexadecimal_kg": "6b6579"}),
+        ({"hexadecimal_kg": "6b6579"}, {"password": "pw"}),
+        ({"password": "x", "hexadecimal_kg": "78"}, {"password": "pw", "hexadecimal_kg": "6b6579"}),
+    ],
+)
+def test_a_key_is_not_on_ipmitools_command_line(host, in_template, in_device):
+    *in_environment, arguments = call_ipmi_device(host, in_template, in_device)
+    assert in_environment == ["pw", "key"]
+    assert set(arguments.split()) == {"-P", "power", "status", "-E", "-K"}
+
+
+def test_a_password_script_of_the_sites_own_still_wins_over_a_templates_password(host):
+    script = host.programs / "say"
+    script.write_text("#!/bin/sh\necho said\n")
+    script.chmod(0o700)
+    got = call_ipmi_device(host, {"password": SECRET}, {"password_script": str(script)})
+    assert got == ["", "", "-P said power status"]
+
+
+def test_a_templates_new_password_is_tried_before_anything_is_stored(host):
+    in_template = {"password": SECRET, "hexadecimal_kg": "6b6579"}
+    tool = {"ipmitool_path": str(host.programs / "tool")}
+    host.use(with_template(in_template, tool, "stonith:fence_ipmilan"))
+    params = {**host.declared["templates"]["cloud"]["params"], **host.params}
+    assert cmha_fencing.ask("stonith:fence_ipmilan", params, "cms2", "pdu")["works"] is True
+    assert host.got("tool") == [SECRET, "key", "-P  power status -K -E"]
+    assert list(host.place.iterdir()) == []
+
+
+def test_the_wrapper_of_an_ipmi_agent_passes_arguments_on_and_needs_its_secret(host):
+    call_ipmi_device(host, {"password": SECRET}, {})
+    wrapper, file = host.programs / "fence_cmha-fence_ipmilan", host.place / "cloud@password"
+    printed = subprocess.check_output([wrapper, "-o", "metadata"], text=True)
+    assert printed == "arguments: -o metadata\n"
+    file.unlink()
+    (host.programs / "tool.input").unlink()
+    done = call(wrapper, f"password={file}", f"ipmitool_path={host.programs}/tool")
+    assert (done.returncode, str(file) in done.stderr) == (1, True)
+    assert not (host.programs / "tool.input").exists()
+
+
+@pytest.mark.parametrize(("own", "method"), [({}, "env"), ({"passwd_method": "param"}, "param")])
+def test_the_ipmi_plugin_is_told_to_use_its_environment_unless_pillar_chooses(host, own, method):
+    host.use(with_template({"passwd": SECRET}, own, "stonith:external/ipmi"))
+    cmha_fencing.keep_passwords()
+    lines = [f"passwd={host.place}/cloud@passwd", *(f"{it}={own[it]}" for it in own)]
+    call(host.programs / "fence_cmha-external--ipmi", *lines)
+    got = dict(line.split("=", 1) for line in host.got("fence_legacy"))  # the last one counts
+    assert got == {"plugin": "external/ipmi", "passwd": SECRET, "passwd_method": method}
