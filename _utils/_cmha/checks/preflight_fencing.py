@@ -71,7 +71,7 @@ def open_passwords(case):
             WARNING,
             f"the password of {name} is in the CIB, which every member of the group haclient can read",
             "to have cmha keep the password in a file, set it in the device's own params in pillar, not in "
-            "params_sets",
+            "a set that an ordinary resource shares",
             subject=name,
         )
         for name in secret_files.list_with_secrets_in_sets(case.pair["pacemaker"])

@@ -381,7 +381,10 @@ class PrimitiveKind(ResourceKind):
             params.purge(edit, at(path, params.key), element, wanted[params.key])
         pairs = params.pairs(edit.document, element)
         present = pairs.values()
+        sets = [each for each in wanted.get("params_sets", {}).values() if isinstance(each, dict)]
         for name in fence_agents.superseded(present, wanted[params.key]):
+            if any(name in each["values"] for each in sets):  # the next run would put it back
+                continue
             pairs.put(name, present[name])  # of a set that it shares, the device gets a copy
             params.remove(edit, at(path, params.key), element, [name])
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from _cmha.fencing import ipmitool
@@ -22,6 +22,7 @@ from _cmha.util import masking
 from _cmha.util.mappings import mapping
 
 Sections = Mapping[str, Any]
+_Resource = tuple[str, str, Mapping[str, Any], str]  # section, name, declaration, agent
 
 SECTIONS = ("primitives", "templates")
 # Masked for their names, though they only say where a secret is, or whether to use one
@@ -57,15 +58,20 @@ done
 
 
 class Secret(NamedTuple):
+    """A secret in a set that resources share is found once for each of them, with its agent."""
+
     section: str
     owner: str  # a device, or a template
+    set_id: str | None  # of the owner's ``params_sets``
+    name: str  # the owner's, or the set's
+    user: tuple[str, str]  # section and name
     agent: str
     param: str
     value: str
 
     @property
     def file(self) -> str:
-        return f"{self.owner}@{self.param}"
+        return f"{self.name}@{self.param}"
 
     @property
     def path(self) -> str:
@@ -73,32 +79,55 @@ class Secret(NamedTuple):
 
 
 def find(sections: Sections) -> Iterator[Secret]:
-    """The secrets that devices and their templates have in plain words. These may not be checked yet."""
-    for section, name, each, agent in _list_owners(sections):
-        params = mapping(each.get("params"))
-        for param in _list_secret(agent, params):
-            yield Secret(section, name, agent, param, str(params[param]))
+    """The secrets that devices and their templates have in plain words, but for those that an ordinary
+    resource shares: it has no wrapper. The sections may not be checked yet."""
+    found = list(_find_all(sections))
+    staying = {secret.set_id for secret in found if not fence_agents.wrapper(secret.agent)}
+    return (secret for secret in found if secret.set_id not in staying)
 
 
 def list_with_secrets_in_sets(sections: Sections) -> list[str]:
-    """Another resource may share such a set, and no host can test it beforehand. So it stays as it is."""
-    return [
-        name
-        for _, name, each, agent in _list_owners(sections)
-        if any(
-            _list_secret(agent, mapping(mapping(one).get("values")))
-            for one in mapping(each.get("params_sets")).values()
-        )
-    ]
+    return list(dict.fromkeys(secret.owner for secret in _find_all(sections) if secret.set_id))
 
 
-def _list_owners(sections: Sections) -> Iterator[tuple[str, str, Mapping[str, Any], str]]:
+def _find_all(sections: Sections) -> Iterator[Secret]:
+    for section, owner, each, agent in _list_owners(sections):
+        own = _read_params(each, None)
+        for set_id in (None, *mapping(each.get("params_sets"))):
+            params = _read_params(each, set_id)
+            for param in _list_secret(agent, params):
+                value = str(params[param])
+                # two paths for one value would contradict each other
+                name = owner if param in own and str(own[param]) == value else str(set_id)
+                users = _find_users(sections, set_id) if set_id else {(section, owner): agent}
+                for user, its_agent in users.items():
+                    yield Secret(section, owner, set_id, name, user, its_agent, param, value)
+
+
+def _find_users(sections: Sections, set_id: str) -> dict[tuple[str, str], str]:
+    return {
+        (section, name): agent
+        for section, name, each, agent in _list_resources(sections)
+        if set_id in mapping(each.get("params_sets"))
+    }
+
+
+def _read_params(owner: Mapping[str, Any], set_id: str | None) -> Mapping[str, Any]:
+    its_set = mapping(mapping(owner.get("params_sets")).get(set_id))
+    params: Mapping[str, Any] = mapping(its_set.get("values") if set_id else owner.get("params"))
+    return params
+
+
+def _list_resources(sections: Sections) -> Iterator[_Resource]:
     for section in SECTIONS:
         for name, each in mapping(sections.get(section)).items():
             template = fence_device.template(each, sections.get("templates"))
             agent = str(template.get("agent", mapping(each).get("agent")))
-            if fence_agents.wrapper(agent):
-                yield section, name, mapping(each), agent
+            yield section, name, mapping(each), agent
+
+
+def _list_owners(sections: Sections) -> Iterator[_Resource]:
+    return (each for each in _list_resources(sections) if fence_agents.wrapper(each[-1]))
 
 
 def _list_secret(agent: str, params: Mapping[str, Any]) -> list[str]:
@@ -134,25 +163,34 @@ def has_files(sections: Sections) -> bool:
     return any(
         values.is_secret_file(value)
         for _, _, each, _ in _list_owners(sections)
-        for value in mapping(each.get("params")).values()
+        for set_id in (None, *mapping(each.get("params_sets")))
+        for value in _read_params(each, set_id).values()
     )
 
 
 def as_stored(declared: Sections, present: Sections, exists: Callable[[str], bool]) -> Sections:
-    """What is declared, but a secret that the CIB has stays there while this host lacks its files."""
-    for secret in find(present):
+    """What is declared, but a secret that the CIB has stays there while this host lacks its files, or
+    while a resource shares it that gets no wrapper."""
+    for secret in _find_all(present):
         owner = mapping(mapping(declared.get(secret.section)).get(secret.owner))
-        is_declared = mapping(owner.get("params")).get(secret.param) == secret.path
-        if is_declared and not (exists(secret.path) and exists(wrapper_path(secret.agent))):
+        path = _read_params(owner, secret.set_id).get(secret.param)
+        section, user = secret.user
+        gets_wrapper = fence_agents.wrapper(secret.agent) and user in mapping(declared.get(section))
+        if values.is_secret_file(path) and not (
+            gets_wrapper and exists(str(path)) and exists(wrapper_path(secret.agent))
+        ):
             declared = _with_value(declared, secret, secret.value)
     return declared
 
 
 def _with_value(sections: Sections, secret: Secret, value: str) -> dict[str, Any]:
-    section = sections[secret.section]
-    owner = section[secret.owner]
-    changed = {**owner, "params": {**owner["params"], secret.param: value}}
-    return {**sections, secret.section: {**section, secret.owner: changed}}
+    place = ("params_sets", secret.set_id, "values") if secret.set_id else ("params",)
+    return _replaced(sections, (secret.section, secret.owner, *place, secret.param), value)
+
+
+def _replaced(tree: Mapping[str, Any], keys: Sequence[str], value: str) -> dict[str, Any]:
+    key, *below = keys
+    return {**tree, key: _replaced(tree[key], below, value) if below else value}
 
 
 def wrapper_path(agent: str) -> str:
@@ -161,11 +199,12 @@ def wrapper_path(agent: str) -> str:
 
 def kept(sections: Sections) -> list[dict[str, Any]]:
     """What a host keeps for these secrets, as ``passwords.kept`` has it. A wrapper's ``file`` is a whole
-    path. Pacemaker's controller, which isn't root, asks the wrapper for the agent's metadata."""
+    path. Pacemaker's controller, which isn't root, asks the wrapper for the agent's metadata.
+    A set stands for itself as ``device``: a new file brings a test of its device, which knows no sets."""
     found = []
     for secret in find(sections):
         line = " ".join(secret.value.splitlines())
-        of_secret = {"device": secret.owner, "param": secret.param, "password": line}
+        of_secret = {"device": secret.name, "param": secret.param, "password": line}
         content = f"{values.MARK_OF_FILES}{line}\n"
         if secret.param == ipmitool.KEY and ipmitool.is_called_by(secret.agent):
             content = ipmitool.hand_over_key(line)

@@ -544,13 +544,19 @@ def test_what_is_doubtful_about_fencing_may_be_ignored(judge, facts, ignored):
         ("external/riloe", {"ilo_password": "secret"}, True),
     ],
 )
-def test_a_password_that_a_set_puts_into_the_cib_is_told(judge, facts, agent, params, is_open):
+def test_a_password_in_a_set_is_told_if_an_ordinary_resource_shares_it(
+    judge, facts, agent, params, is_open
+):
     device = {
         "agent": f"stonith:{agent}",
         "params": {"pcmk_delay_max": "10s"},
         "params_sets": {"login": {"score": 1, "values": params}},
     }
     _, warnings = judge(facts, with_("pairs:cms:pacemaker:primitives:f", device))
+    assert "is in the CIB" not in str(warnings)
+    sharer = {"agent": "ocf:heartbeat:mysql", "params_sets": {"login": "id-ref"}}
+    pillar = with_("pairs:cms:pacemaker:primitives", {"f": device, "db": sharer})
+    _, warnings = judge(facts, pillar)
     told = [each for each in warnings if each.startswith("the password of f is in the CIB")]
     assert len(told) == int(is_open)
     assert "secret" not in str(warnings)

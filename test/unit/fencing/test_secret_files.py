@@ -64,6 +64,16 @@ def with_template(in_template, in_device, agent=AWS):
     return with_("pairs:cms:pacemaker", pacemaker)
 
 
+def with_set(secrets, params=None, sharer=None, **apart):
+    """``sharer`` is the agent of a second resource, which refers to the set."""
+    login = {**(apart or {"score": 1}), "values": secrets}
+    own = {"plug": "1", **(params or {})}
+    primitives = {"pdu": {"agent": AWS, "params": own, "params_sets": {"login": login}}}
+    if sharer:
+        primitives["other"] = {"agent": sharer, "params_sets": {"login": "id-ref"}}
+    return with_("pairs:cms:pacemaker:primitives", primitives)
+
+
 def devices(agent=AWS, **params):
     return {"primitives": {"pdu": {"agent": agent, "params": params}}}
 
@@ -116,10 +126,26 @@ def test_no_secret_of_a_known_agent_goes_into_the_cib(declare, agent, name):
         pillar_with("stonith:external/ipmi", {"passwd": SECRET, "passwd_method": "env"}),
         with_template({"password": SECRET}, {"plug": "1"}),
         with_template({"region": "north"}, {"secret_key": SECRET}),
+        with_set({"password": SECRET}),
+        with_set({"secret_key": SECRET}, {"secret_key": SECRET}),
+        with_set({"password": SECRET}, {"password": SECRET}),
+        with_set({"token": SECRET}, {"token": "x"}, rule={"expressions": ["#uname eq cms1"]}),
+        with_set({"password": SECRET}, sharer=AWS),
+        with_set({"password": SECRET}, sharer="stonith:fence_redfish"),
     ],
 )
 def test_no_secret_goes_into_the_cib_wherever_pillar_has_it(declare, pillar):
-    assert_only_files_have_it(declare(pillar), pillar)
+    declared = declare(pillar)
+    assert_only_files_have_it(declared, pillar)
+    assert configuration.difference(applied(declared), declared)["changes"] == {}
+
+
+def test_a_set_that_an_ordinary_resource_shares_keeps_its_secret(declare):
+    """No wrapper would put it back for that resource."""
+    pillar = with_set({"password": "s3cr3t"}, sharer="ocf:heartbeat:mysql")
+    cib = applied(declare(pillar))
+    assert ('value="s3cr3t"' in cib, type_of(cib)) == (True, "fence_aws")
+    assert passwords.passwords(pillar, "cms1") == []
 
 
 @pytest.mark.parametrize(
@@ -379,6 +405,41 @@ def test_a_device_keeps_its_secret_if_only_the_cib_is_applied(host):
     }
     cmha_fencing.keep_passwords()
     assert crm_change._with_stored_secrets(host.declared) == host.declared
+
+
+def as_in_pillar(pillar):
+    return {"primitives": pillar["pairs"]["cms"]["pacemaker"]["primitives"]}
+
+
+def test_a_set_keeps_its_secret_until_the_files_are_written(host):
+    pillar = with_set({"password": "s3cr3t"}, sharer="stonith:fence_redfish")
+    host.use(pillar)
+    host.cib = applied(as_in_pillar(pillar))
+    kept = passwords.passwords(pillar, "cms1")
+    assert cib_copies.has_password(host.cib, kept)
+    assert "s3cr3t" in applied(crm_change._with_stored_secrets(host.declared), host.cib)
+    cmha_fencing.keep_passwords()
+    after = applied(crm_change._with_stored_secrets(host.declared), host.cib)
+    assert ("s3cr3t" in after, cib_copies.has_password(after, kept)) == (False, False)
+    assert type_of(after, "other") == "fence_cmha-fence_redfish"
+    call(host.wrapper, f"password={host.place}/login@password")
+    assert host.got() == ["password=s3cr3t"]
+
+
+@pytest.mark.parametrize("sharer", [AWS, "ocf:heartbeat:mysql"])
+def test_a_set_keeps_its_secret_for_a_resource_that_only_the_cib_has(host, sharer):
+    host.use(with_set({"password": "s3cr3t"}))
+    host.cib = applied(as_in_pillar(with_set({"password": "s3cr3t"}, sharer=sharer)))
+    cmha_fencing.keep_passwords()
+    assert "s3cr3t" in applied(crm_change._with_stored_secrets(host.declared), host.cib)
+
+
+def test_the_file_of_a_set_brings_no_test_of_its_device(host):
+    """That test has only ``params``, and would fail without the set's password."""
+    pillar = with_set({"password": "s3cr3t"})
+    host.use(pillar)
+    assert "pdu" not in {each["device"] for each in passwords.passwords(pillar, "cms1")}
+    assert cmha_fencing.unkept_passwords() == ["login@password", str(host.wrapper)]
 
 
 # --- agents that call ipmitool ---
