@@ -11,8 +11,6 @@ from __future__ import annotations
 import re
 import shlex
 
-from _cmha.pacemaker import values
-
 KEY = "hexadecimal_kg"
 USUAL_PATH = "/usr/bin/ipmitool"
 _AGENTS = re.compile(r"(stonith:)?fence_(ipmilan|ipmilanplus|idrac|ilo[345]|imm)")
@@ -55,12 +53,11 @@ def is_called_by(agent: object) -> bool:
 
 
 def hand_over_key(key: str) -> str:
-    """What the script sources. ipmitool takes the key's bytes from its environment, where a zero would end
-    them, and fills them up with zeros."""
+    """The line that the script sources. ipmitool takes the key's bytes from its environment, where a zero
+    would end them, and fills them up with zeros."""
     raw = bytes.fromhex(key).rstrip(b"\0") if _HEX_KEY.fullmatch(key) else None
     if raw is None or b"\0" in raw:
-        return f'{values.MARK_OF_FILES}set -- "$@" -y {shlex.quote(key)}\n'
+        return f'set -- "$@" -y {shlex.quote(key)}'
     octal = "".join(f"\\{byte:03o}" for byte in raw)
     # the dot keeps a line break at the key's end
-    line = f'key=$(printf \'{octal}.\') && export IPMI_KGKEY="${{key%.}}" && set -- "$@" -K'
-    return f"{values.MARK_OF_FILES}{line}\n"
+    return f'key=$(printf \'{octal}.\') && export IPMI_KGKEY="${{key%.}}" && set -- "$@" -K'

@@ -29,6 +29,10 @@ def _program(password):
     return f"{_MARK}printf '%s\\n' '{quoted}'\n"
 
 
+def _key(key):
+    return f"{_MARK}{ipmitool.hand_over_key(key)}\n"
+
+
 def _plain(password):
     return f"{password}\n"
 
@@ -239,7 +243,7 @@ def kept(device, agent, params):
     ways = _ways(agent, params)
     stands_for_tool = ipmitool.is_called_by(agent) and any(it.reads in _SCRIPTS for it in ways)
     if stands_for_tool and _has_key(params):
-        ways.append(_Way(KEY, KEY, {}, _KEY_ENDING, ipmitool.hand_over_key, 0o600))
+        ways.append(_Way(KEY, KEY, {}, _KEY_ENDING, _key, 0o600))
     return [
         {
             "device": device,
@@ -393,7 +397,7 @@ def is_ours(name, content):
     # a run that was killed while it tried one leaves it under another name
     whose = rf"({_DEVICES}.+|.+{re.escape(_OTHERS)})"
     plain = re.fullmatch(rf"\.?{whose}{re.escape(_PLAIN_ENDING)}(-\w+)?", name)
-    return bool(plain) or content.startswith(_MARK)
+    return bool(plain) or content.startswith((_MARK, secret_files.MARK))
 
 
 def is_there(path):

@@ -25,6 +25,9 @@ Sections = Mapping[str, Any]
 _Resource = tuple[str, str, Mapping[str, Any], str]  # section, name, declaration, agent
 
 SECTIONS = ("primitives", "templates")
+# How a secret's file begins. With the mark of cmha's other files, the orchestration of 202701-3 would delete
+# one that a template or a set still names.
+MARK = "# cmha keeps this for the wrapper of a fence agent\n"
 # Masked for their names, though they only say where a secret is, or whether to use one
 _PLACE_OF_A_SECRET = re.compile(r"(script|file|path|method)$", re.IGNORECASE)
 _SWITCHES = ("", "true", "false", "yes", "no", "on", "off", "1", "0")
@@ -205,9 +208,8 @@ def kept(sections: Sections) -> list[dict[str, Any]]:
     for secret in find(sections):
         line = " ".join(secret.value.splitlines())
         of_secret = {"device": secret.name, "param": secret.param, "password": line}
-        content = f"{values.MARK_OF_FILES}{line}\n"
-        if secret.param == ipmitool.KEY and ipmitool.is_called_by(secret.agent):
-            content = ipmitool.hand_over_key(line)
+        is_key = secret.param == ipmitool.KEY and ipmitool.is_called_by(secret.agent)
+        content = f"{MARK}{ipmitool.hand_over_key(line) if is_key else line}\n"
         wrapper = _write_wrapper(secret.agent)
         found += [
             {**of_secret, "file": secret.file, "content": content, "mode": 0o600},
