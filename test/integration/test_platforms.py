@@ -9,6 +9,7 @@ import copy
 import glob
 import os
 import re
+from fnmatch import fnmatch
 from functools import cache
 from pathlib import Path
 
@@ -477,6 +478,23 @@ def test_how_sbd_is_set_up(minion, case):
     if os.environ.get("CMHA_GOLDEN") == "write":
         golden.write_text(as_text(found))
     assert as_text(found) == golden.read_text(), f"when that is meant: {WRITE_GOLDEN} -k sbd"
+
+
+def test_clean_removes_the_wrappers_and_the_secrets_once_the_cluster_is_stopped(
+    minion, monkeypatch
+):
+    """Also a wrapper whose device has left pillar."""
+    modules, find = minion(reports("debian-12")[0]), glob.glob
+    wrapper = "/usr/sbin/fence_cmha-fence_aws"
+    monkeypatch.setattr(
+        glob,
+        "glob",
+        lambda pattern, **more: [wrapper] if fnmatch(wrapper, pattern) else find(pattern, **more),
+    )
+    states = show(modules, SITE, ["cmha.clean"])["cmha.clean"].values()
+    removed = {it["name"]: it for each in states if (it := each.get("file.absent"))}
+    for path in (wrapper, "/etc/cmha/fencing"):
+        assert removed[path]["require"] == [{"cmha_corosync": "cmha cluster is stopped before"}]
 
 
 def test_the_requisites_of_clean_name_states_that_a_guarded_host_has(minion, monkeypatch):
