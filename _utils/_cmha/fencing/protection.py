@@ -38,8 +38,12 @@ def list_defaults(declared: Sequence[Layer], defaults: Layer) -> list[Layer]:
         return []
     layers = [defaults["with_device"]]
     if minions:
-        device = {"model": "net", "net": {"host": minions[-1]}}
-        layers.append({"corosync": {"quorum": {"device": device}}})
+        net = {"host": minions[-1]}
+        # By Corosync's default, a node takes the vote of whoever answers without TLS. A device whose
+        # address pillar has may be serving the pair that way.
+        if not any(mapping(mapping(each).get("net")).get("host") for each in said):
+            net["tls"] = "required"
+        layers.append({"corosync": {"quorum": {"device": {"model": "net", "net": net}}}})
     sbds = [layer["fencing"]["sbd"] for layer in declared if "sbd" in layer.get("fencing", {})]
     has_wait = any(_property(each, "stonith-watchdog-timeout") is not None for each in declared)
     if is_left_to_cmha(declared) and (_has_one_line(declared) or not has_wait):

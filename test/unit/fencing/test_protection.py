@@ -89,12 +89,13 @@ MANUAL = {
     "sbd": None,
 }
 UNPROTECTED = {**MANUAL, "stonith-enabled": "false", "devices": []}
-VOTER = {
+DECLARED_VOTER = {
     "device.model": "net",
     "device.votes": "1",
     "device.net.host": "third",
     "two_node": "0",
 }
+VOTER = {**DECLARED_VOTER, "device.net.tls": "required"}
 WATCHDOGS = {
     "stonith-enabled": "true",
     "no-quorum-policy": "stop",
@@ -161,7 +162,9 @@ def test_the_one_line_keeps_its_watchdogs_where_pillar_also_turns_fencing_on(cms
 
 def test_a_quorum_device_alone_gets_the_watchdogs(cms):
     pair = cms(device())
-    assert protection_of(pair) == overlaid(WATCHDOGS, {"quorum": {"device.net.host": "192.0.2.30"}})
+    expected = merged(WATCHDOGS, {"quorum": {"device.net.host": "192.0.2.30"}})
+    del expected["quorum"]["device.net.tls"]
+    assert protection_of(pair) == expected
     assert not pair["finds_device"]
 
 
@@ -172,9 +175,15 @@ def test_only_an_address_that_pillar_lacks_is_sought(cms, said, host):
 
 
 def test_a_setting_of_the_device_leaves_the_others_derived(cms):
-    pair = cms(QNETD, {"corosync": {"quorum": {"device": {"net": {"tls": "required"}}}}})
-    assert protection_of(pair) == overlaid(WATCHDOGS, {"quorum": {"device.net.tls": "required"}})
+    pair = cms(QNETD, {"corosync": {"quorum": {"device": {"net": {"tls": "on"}}}}})
+    assert protection_of(pair) == overlaid(WATCHDOGS, {"quorum": {"device.net.tls": "on"}})
     assert pair["finds_device"]
+
+
+@pytest.mark.parametrize(("said", "tls"), [({}, "required"), (device(), None)])
+def test_tls_is_required_unless_pillar_describes_the_device_at_an_address(cms, said, tls):
+    """Such a device may have no TLS, and its pair would lose the vote."""
+    assert quorum_of(cms(QNETD, said)).get("device.net.tls") == tls
 
 
 def test_a_third_host_beside_fence_devices_only_votes(pairs):
@@ -189,7 +198,8 @@ def test_a_third_host_does_not_overrule_the_guides_settings(pairs):
 
 def test_a_quorum_device_without_the_watchdogs_leaves_manual_fencing(cms):
     pair = cms(QNETD, device(net={"host": "third"}), properties({WAIT: 0}))
-    assert protection_of(pair) == {**MANUAL, "no-quorum-policy": "stop", WAIT: "0", "quorum": VOTER}
+    expected = {**MANUAL, "no-quorum-policy": "stop", WAIT: "0", "quorum": DECLARED_VOTER}
+    assert protection_of(pair) == expected
 
 
 @pytest.mark.parametrize("name", ["stonith-enabled", "fencing-enabled"])
@@ -320,7 +330,7 @@ def test_a_wait_beside_a_declared_device_leaves_sbd_to_the_administrator(cms):
         **WATCHDOGS,
         WAIT: "75s",
         LIMIT: "85s",
-        "quorum": VOTER,
+        "quorum": DECLARED_VOTER,
         "sbd": None,
     }
 
