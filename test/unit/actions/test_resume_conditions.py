@@ -7,6 +7,8 @@ from masters import PAIR
 from paused_pair_at_master import (  # noqa: F401
     ENDED,
     NAMES,
+    OLD,
+    PACKAGE,
     codes,
     pair,
     pause,
@@ -27,6 +29,10 @@ NOT_PAUSED = {"mark": None, "maintenance": {"on": False, "ours": False}}
 BY_HAND = {"mark": None, "maintenance": {"on": True, "ours": False}}
 MASKED = {"h2": ["its unit is masked"]}
 LOOPING = {"began": 100, "ended": None, "restarts": 7, "has_failed": False, "is_restarting": False}
+DIFFERENCE = {"item": "database", "subject": "it", "text": "another database", "is_refused": False}
+ANOTHER_DATABASE = {
+    "needs": {**facts.NEEDS, "packages": {PACKAGE: OLD}, "differences": [DIFFERENCE]}
+}
 FENCED = {
     **facts.answer("cmha_host.health")["cluster"]["fencings"][0],
     "node": "cms2",
@@ -230,6 +236,18 @@ def test_a_start_that_is_left_to_pacemaker_says_why_the_holder_lost_the_service(
     stopped.where = []
     done = resume(force=True)
     assert has_facts(" ".join(done["done"]), "Pacemaker started cm on cms1 … cms2 is down")
+
+
+@pytest.mark.parametrize(("confirm", "service"), [(False, "stopped"), (True, "running")])
+def test_the_start_guard_is_overridden_only_for_a_start_that_comes(
+    stopped, actions, confirm, service
+):
+    """Both hosts differ, and neither may make the first start."""
+    stopped.more = dict.fromkeys(NAMES, ANOTHER_DATABASE)
+    stopped.unfit = {node: {"standby": True} for node in NAMES.values()}
+    stopped.services = dict.fromkeys(NAMES, service)
+    resume(confirm=confirm, force=True)
+    assert list_hosts(actions, "cmha_restart.force_next_start") == []
 
 
 def test_a_move_after_the_first_start_is_no_error(stopped):
