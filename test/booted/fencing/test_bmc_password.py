@@ -5,22 +5,12 @@ import pytest
 from cmhalab.settings import BMC_PASSWORD, FORMULA_ON_MASTER
 from day_two import acted, active_node, it_is_good, orchestrated, peer, status
 from fenced_pair import bare_pair_with_bmcs, boots, wait_until_fenced
+from ipmitool_watch import ARGUMENTS, SWITCHES_OFF, arguments_during, watch_ipmitool
 from labs import CMS
 from older_formula import ON_MASTER, archive, serve
 from recovering import server_pid
 
 RELEASE = "1a355788"
-ASKS, SWITCHES_OFF = "chassis power status", "chassis power off"
-ARGUMENTS = "/root/arguments"
-# ipmitool soon hides its password. So this stands before it, and notes its own and its callers' arguments.
-WATCHER = f"""#!/bin/sh
-pid=$$
-while [ "$pid" -gt 1 ]; do
-    tr '\\0' ' ' </proc/$pid/cmdline && echo
-    pid=$(awk '/^PPid:/ {{print $2}}' /proc/$pid/status)
-done >>{ARGUMENTS}
-exec /usr/bin/ipmitool.real "$@"
-"""
 COPIES = """
 import bz2, pathlib, sys
 for path in pathlib.Path("/var/lib/pacemaker").glob("*/*"):
@@ -36,19 +26,8 @@ def lab(ready):
         serve(its, ON_MASTER, archive(RELEASE))
         orchestrated(its)
         for host in CMS:
-            its.write(host, "/root/watcher", WATCHER)
-            its.on(host, "cp", "/usr/bin/ipmitool", "/usr/bin/ipmitool.real")
-            its.on(host, "install", "/root/watcher", "/usr/bin/ipmitool")
+            watch_ipmitool(its, host)
         yield its
-
-
-def arguments_during(lab, command):
-    for host in CMS:
-        lab.write(host, ARGUMENTS, "")
-    command(lab)
-    seen = "".join(lab.on(host, "cat", ARGUMENTS) for host in CMS)
-    assert ASKS in seen
-    return seen
 
 
 def copies(lab):

@@ -9,6 +9,7 @@ from cmhalab.fencing import without_guide
 from cmhalab.settings import BMC_PASSWORD, BMC_USER
 from day_two import acted, active_node, back, it_is_good, nobody_can_read, orchestrated, peer
 from fenced_pair import OFTEN, boots, never_twice, wait_until_fenced
+from ipmitool_watch import arguments_during, watch_ipmitool
 from labs import CMS, booted_pair
 from recovering import server_pid
 
@@ -76,6 +77,14 @@ def test_both_hosts_have_the_files_and_a_second_run_changes_nothing(lab):
     assert [files(lab, host) for host in CMS] == [secrets + WRAPPERS] * 2
     assert orchestrated(lab).changed == {}
     it_is_good(lab)
+
+
+def test_no_command_line_has_the_secret_when_a_device_is_asked(lab):
+    for host in CMS:
+        watch_ipmitool(lab, host)
+        lab.on(host, "sync")  # the hosts lose their power next
+    seen = arguments_during(lab, it_is_good)
+    assert (WRAPPERS[1] in seen, BMC_PASSWORD in seen) == (True, False)
 
 
 def test_each_device_fences_also_from_a_host_that_had_lost_its_files(lab):
