@@ -37,7 +37,8 @@ def device(agent, **params):
 
 
 def with_template(agent, in_template, in_device):
-    return {"templates": {"t": {"agent": agent, "params": in_template}}, **device("@t", **in_device)}
+    templates = {"t": {"agent": agent, "params": in_template}}
+    return {"templates": templates, **device("@t", **in_device)}
 
 
 def with_set(secrets):
