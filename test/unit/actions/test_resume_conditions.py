@@ -21,7 +21,7 @@ from wording import has_facts
 from _cmha.actions import pause as pauses
 from _cmha.actions import rejoin
 from _cmha.checks import host_state
-from _cmha.master.client import HostError
+from _cmha.master.client import HostError, Interrupted
 from _cmha.reports import history, known_pause
 
 MGMT = {**PAIR, "role": "agent"}
@@ -345,7 +345,11 @@ def test_a_pause_does_not_call_a_server_stopped_whose_start_has_no_process_yet(p
     assert has_facts(done["error"], "started again on cms1")
 
 
-def test_a_second_pause_that_stops_leaves_the_master_the_first_ones_name(pair, master, tmp_path):
+def test_a_second_pause_that_is_interrupted_leaves_the_first_ones_name(pair, master, tmp_path):
+    def interrupt(*_):
+        raise Interrupted("interrupted")
+
+    pair.answers["cmha_pause.stop"] = interrupt
     master.opts = opts = {"cachedir": str(tmp_path)}
     pause(stop=False, opts=opts)
     pauses.pause(opts, "east", PAIR, by="bob", reason=None, confirm=True, stop=True)
