@@ -303,6 +303,30 @@ def test_a_stop_by_hand_stands_until_a_person_starts_the_service(host):
     assert (answers, read(host, record.STOPPED)) == ([SKIPS, REFUSES, "holds", ALLOWS], "")
 
 
+_GUARD = "Ask whether Cloudera Manager may start on this host (cmha)"
+# How systemd logs the beginning and the end of the guard's run
+_RUNS = {
+    "219": (f"Starting {_GUARD}...", f"Started {_GUARD}."),
+    "252": (
+        f"Starting cmha-guard.service - {_GUARD}...",
+        f"Finished cmha-guard.service - {_GUARD}.",
+    ),
+    "by name": ("Starting cmha-guard.service...", "Finished cmha-guard.service."),
+}
+
+
+@pytest.mark.parametrize("systemd", _RUNS)
+def test_a_person_ends_a_stop_that_has_just_canceled_a_restart_by_systemd(host, systemd):
+    begins, ends = _RUNS[systemd]
+    with_record(host, "started", "stopped", cmha_stopped=f"{STOP} holder=cms1")
+    host.play("journalctl", "cat systemds-lines; case $* in *=cmha-guard.*) cat runs ;; esac")
+    host.write("systemds-lines", "Scheduled restart job.\n")
+    host.write("runs", f"{begins}\n")  # for the restart, which the stop has canceled meanwhile
+    assert host.ask() == REFUSES
+    host.write("runs", f"{begins}\n{ends}\n{begins}\n")
+    assert (host.ask(), read(host, record.STOPPED)) == (ALLOWS, "")
+
+
 def test_a_package_ends_its_own_stop(host):
     with_record(host, "started", "stopped", cmha_stopped=STOP.replace("systemctl", "package"))
     assert (ask_as(host, "package"), read(host, record.STOPPED)) == (ALLOWS, "")

@@ -192,14 +192,17 @@ is_booting() { # and the unit is enabled, as a package leaves it
     case $said in initializing | starting) try systemctl is-enabled "$SERVICE" ;; *) return 1 ;; esac
 }
 
-is_restart_by_systemd() { # the last that it has logged of a start is that it has scheduled one
+# The last that it has logged of a start is that it has scheduled one. Of a restart that a stop has canceled, it logs
+# only the end of the guard's run.
+is_restart_by_systemd() {
     local unit
     for unit in $UNITS; do
-        if ! try journalctl --quiet --output=cat --since=-30s _PID=1 "UNIT=$unit.service"; then
+        if ! try journalctl --quiet --output=cat --since=-30s _PID=1 "UNIT=$unit.service" UNIT=cmha-guard.service; then
             [ -z "$(find_systemctl 'start|restart')" ] # then only a systemctl shows a person
             return
         fi
-        say "$said" | grep -E 'chedul(ing|ed) restart|^(Start|Assert|Dependency)|skipped' | tail -n 1 |
+        say "$said" | grep -vE '^Starting (cmha-guard|Ask whether)' |
+            grep -E 'chedul(ing|ed) restart|^(Start|Finished|Assert|Dependency)|skipped' | tail -n 1 |
             grep -q chedul && return 0
     done
     return 1
