@@ -13,6 +13,20 @@ SCRIPTS = LAB / "site-scripts"
 BALANCER = f"{NETWORK}.2"
 # How long cmha waits for HAProxy after a move
 LAG_SECONDS = 12
+# Of the role $1. A stop that the start guard hears of would hold.
+_STOP = """
+agent=/usr/lib/ocf/resource.d/cm/$1 service=cloudera-scm-$1
+if [ -x "$agent" ]; then
+    "$agent" stop
+elif systemctl is-active --quiet "cmha-hold@$service"; then
+    systemctl stop "cmha-hold@$service"
+    systemctl stop "$service"
+    systemctl start "cmha-hold@$service"
+else
+    systemctl stop "$service"
+fi
+systemctl reset-failed
+"""
 
 
 def declare(lab):
@@ -72,9 +86,6 @@ def make_fit(lab, host):
 def restart(lab, hosts):
     """Pacemaker forgets what has failed, finds the service stopped, and starts it."""
     role = service_of(hosts[0])
-    agent = f"/usr/lib/ocf/resource.d/cm/{role}"
-    # a stop by hand would hold, wherever cmha's resource agent is
-    stop = f"if [ -x {agent} ]; then {agent} stop; else systemctl stop cloudera-scm-{role}; fi"
     for host in hosts:
-        inside.run(lab, host, "sh", "-ec", f"{stop}; systemctl reset-failed")
+        inside.run(lab, host, "sh", "-ec", _STOP, "sh", role)
     inside.run(lab, hosts[0], "crm_resource", "--refresh", "--resource", f"cloudera-scm-{role}")
