@@ -64,7 +64,7 @@ def by_gitfs(lab, shared):
 
 @pytest.fixture(scope="module", params=[by_spm, by_gitfs])
 def lab(ready, request):
-    with booted(own_name("sent"), LAB_CM="7") as lab:
+    with booted(own_name("sent"), LAB_CM="7", LAB_THIRD="yes") as lab:
         main_job.shorten_claim(lab)
         administrator.create(lab)
         own = request.param(lab, settings.from_environment(lab.environment).shared)
