@@ -1,6 +1,5 @@
 """The power returns, and the hosts are faster than the filer and the database."""
 
-import re
 import time
 
 import healing
@@ -15,7 +14,7 @@ from recovering import boots_before_filer_and_database, recover
 
 pytestmark = pytest.mark.lab
 
-MOST_LINES = 4  # for a pair, beside the line that names the pause for a restore
+MOST_LINES = 4  # for a pair
 
 
 @pytest.fixture(scope="module")
@@ -58,9 +57,7 @@ def test_with_start_on_boot_clients_are_served_with_nobody_typing(lab):
         shown = lab.shown("cmha.status")[0]
         print(shown)
         *of_pairs, advice = (line for line in shown.splitlines() if " went down at " not in line)
-        pauses = [line for line in of_pairs if "salt-run cmha.pause " in line]
-        assert [re.search(r"cmha\.pause (\w+)", line)[1] for line in pauses] == ["cms", "mgmt"]
-        assert len(of_pairs) - len(pauses) <= 2 * MOST_LINES
+        assert len(of_pairs) <= 2 * MOST_LINES
         assert "cmha.recover" in advice
         assert "--cleanup" not in lab.shown("cmha.status", "verbose=True")[0]
     began = time.monotonic()
