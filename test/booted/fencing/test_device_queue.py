@@ -9,6 +9,7 @@ import whole_site
 from day_two import active_node, at_rest, orchestrate, peer, pillar
 from fenced_pair import boots
 from guide import wait_for
+from labs import CMS
 from recovering import dead_bmcs, server_pid
 
 pytestmark = pytest.mark.lab
@@ -17,7 +18,7 @@ pytestmark = pytest.mark.lab
 USUAL_PATIENCE = 20 + 60
 
 STOPS = "//primitive[@class='stonith']//op[@name='stop']"
-AS_THE_MANUAL_SAYS = """cluster_name: cmf
+TIMEOUT_IN_PILLAR = """cluster_name: cmf
       pacemaker:
         primitives:
           fence-cms1: {operations: {stop: {timeout: 300s}}}
@@ -48,15 +49,27 @@ def last_starts(lab):
     return {(each.get("on_node"), each.get("id")): each.get("call-id") for each in starts}
 
 
-def test_an_existing_device_gets_the_timeout_from_pillar_only_and_nothing_restarts(lab):
+def by_highstate(lab):
+    for states in lab.state(CMS).values():
+        assert all(each["result"] for each in states.values()), states
+
+
+def by_orchestration(lab):
+    done = orchestrate(lab)
+    assert done.code == 0, done.printed
+
+
+def by_pillar(lab):
+    with pillar(lab, "cluster_name: cmf", TIMEOUT_IN_PILLAR):
+        by_orchestration(lab)
+
+
+@pytest.mark.parametrize("apply", [by_highstate, by_orchestration, by_pillar])
+def test_an_existing_device_gets_the_timeout_and_nothing_restarts(lab, apply):
     new, starts = devices(lab), last_starts(lab)
     lab.on("cms1", "cibadmin", "--delete-all", "--force", "--xpath", STOPS)
-    old = devices(lab)
-    assert len(old) == len(new) - 2
-    assert (orchestrate(lab).code, devices(lab)) == (0, old)
-    with pillar(lab, "cluster_name: cmf", AS_THE_MANUAL_SAYS):
-        done = orchestrate(lab)
-    assert done.code == 0, done.printed
+    assert len(devices(lab)) == len(new) - 2
+    apply(lab)
     at_rest(lab, "cms1")
     assert (devices(lab), last_starts(lab)) == (new, starts)
 
