@@ -35,6 +35,10 @@ def crm(lab, function, *arguments, host="cms1"):
     return lab.salt([host], f"crm.{function}", *words)[host]
 
 
+def comes_to_rest(lab):
+    return lab.ask(["cms1"], "crm_resource.wait", "60")["cms1"]
+
+
 def test_what_pillar_declares_is_the_default(lab):
     assert crm(lab, "plan")["summary"] == ["nothing differs"]
     assert crm(lab, "apply") == {"changes": {}}
@@ -50,8 +54,8 @@ def test_a_plan_foretells_what_then_happens(lab):
     }  # fmt: skip
     assert "one" not in crm(lab, "status")["resources"]
     assert crm(lab, "apply", DUMMIES)["changes"] == plan["changes"]
-    assert crm(lab, "wait", "60") is True
-    assert [crm(lab, "started", name) for name in ("one", "two", "three")] == [
+    assert comes_to_rest(lab) is True
+    assert [lab.started("cms1", name) for name in ("one", "two", "three")] == [
         ["cms1"], ["cms1"], ["cms2"],
     ]  # fmt: skip
 
@@ -61,10 +65,10 @@ def test_a_plan_foretells_what_then_happens(lab):
     assert {each["what"] for each in plan["effects"] if each["action"] == "Move"} == {
         "one", "two", "three",
     }  # fmt: skip
-    assert crm(lab, "started", "one") == ["cms1"]
+    assert lab.started("cms1", "one") == ["cms1"]
     crm(lab, "apply", over)
-    assert crm(lab, "wait", "60") is True
-    assert crm(lab, "started", "one") == ["cms2"]
+    assert comes_to_rest(lab) is True
+    assert lab.started("cms1", "one") == ["cms2"]
 
 
 def test_orders_that_wait_for_each_other_are_refused(lab):
@@ -79,7 +83,7 @@ def test_orders_that_wait_for_each_other_are_refused(lab):
         )
         assert "check orders:before, and the existing orders, groups and tags" in refused
     assert lab.on("cms1", "cibadmin", "--query", "--scope", "constraints") == before
-    assert crm(lab, "started", "one") == ["cms2"]
+    assert lab.started("cms1", "one") == ["cms2"]
 
 
 def test_an_export_changes_nothing_where_it_came_from(lab):
@@ -97,9 +101,9 @@ def test_what_runs_isnt_purged_and_can_be_removed_by_name(lab):
         "the purge would remove running resources: three (on cms1), one (on cms2), two (on cms2)"
         in refused
     )
-    assert crm(lab, "started", "one") == ["cms2"]
+    assert lab.started("cms1", "one") == ["cms2"]
     assert crm(lab, "apply", {}, f"absent={json.dumps(GONE)}")["changes"]
-    assert crm(lab, "wait", "60") is True
+    assert comes_to_rest(lab) is True
     assert crm(lab, "plan")["summary"] == ["nothing differs"]
     assert set(crm(lab, "status")["resources"]) == {"cloudera-scm-server"}
 
@@ -170,8 +174,9 @@ def test_a_secret_reaches_no_log_and_no_job_cache(lab, a_secret_in_pillar):
     done = lab.orchestrate()
     assert (done.code, done.failed) == (0, [])
     assert "hunter2" not in done.printed
-    for function in ("plan", "export", "query", "status"):
+    for function in ("plan", "export", "status"):
         crm(lab, function)
+    lab.ask(["cms1"], "crm.query")
     assert "hunter2" in lab.cib("cms1")
     places = ("/var/cache/salt/master/jobs", "/var/log")
     assert lab.code("master", "grep", "-rl", "--text", "hunter2", *places) == 1

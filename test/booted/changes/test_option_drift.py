@@ -1,7 +1,7 @@
 """What somebody changes of the options that only some pairs have is seen and mended."""
 
 import pytest
-from day_two import orchestrate, pillar
+from day_two import KEY_FILE, orchestrate, pillar
 from drift import CHANGES, LOOKS, MORE_LOOKS, functions_of, not_mended, sh, states_of
 
 pytestmark = pytest.mark.lab(begins="converged cms")
@@ -26,6 +26,7 @@ WITH_EVERYTHING = """cluster_name: cmf
 def test_what_only_some_pairs_have(lab):
     """A key, a quorum device, SBD, a start after a clean shutdown, the agent that asks for the page."""
     chunks = states_of(lab, "cms")
+    del chunks[f"cmha_corosync.authkey: {KEY_FILE}"]  # each pair has a key, but not from pillar
     lab.on("master", "systemctl", "start", "salt-minion")
     lab.wait_for_minions("master")
     key = lab.on("cms1", "sh", "-c", "head -c 256 /dev/urandom | base64 -w0")

@@ -54,7 +54,7 @@ CHANGES = {
     "crm.joined": sh("systemctl stop pacemaker corosync", PEER),
     "crm.online": sh("systemctl stop pacemaker", PEER),
     "crm.configured": sh("crm_attribute --name dc-deadtime --update 7s"),
-    "cmha_maintenance.left": sh("salt-call --local maintenance.enter"),
+    "cmha_maintenance.left": sh("salt-call cmha_host.ask cmha_maintenance.enter"),
     "cmha_minion_beacon.present": sh('salt-call beacons.delete "$1"'),
     "cmha_packet_filter.allowed": sh(FILTERS),
 }
