@@ -1,8 +1,12 @@
 """The manual's "Replace a host", in a pair with fencing. The tests tell one story, in their order."""
 
+import time
+
 import pytest
 from day_two import (
     INSTALL_VERSION,
+    SERVER,
+    acted,
     active_node,
     it_is_good,
     orchestrated,
@@ -11,6 +15,7 @@ from day_two import (
 )
 from fenced_pair import bare_pair_with_bmcs, never_twice
 from labs import CMS
+from planned_work import list_servers
 from recovering import server_pid
 
 OLD, NEW = "7.4.4", "7.13.1"
@@ -70,9 +75,17 @@ def test_a_stopped_pair_with_one_newer_server_stays_stopped(lab):
     assert_refused(lab, "cms1")
 
 
-def test_a_stopped_pair_that_was_upgraded_on_both_hosts_is_started(lab):
+def test_a_stopped_pair_that_was_upgraded_on_both_hosts_starts_only_by_a_resume(lab):
     install(lab, NEW, *CMS)
-    orchestrated(lab)
+    began = time.monotonic()
+    done = lab.orchestrate()
+    assert done.failed == [f"lab cms: verify that {SERVER} runs once"], done.printed
+    said = done.steps[done.failed[0]]["comment"]
+    assert [word for word in ("refused", NEW, OLD) if word not in said] == [], said
+    assert list_servers(lab, began) == []
+
+    assert acted(lab, "pause", "cms", "stop=True")[:2] == (0, [])
+    assert acted(lab, "resume", "cms")[:2] == (0, [])
     served(lab, active_node(lab))
     it_is_good(lab)
     never_twice(lab)

@@ -76,6 +76,12 @@ def start_anew(lab):
     whole_site.wait_until_served(lab, "cms")
 
 
+def restart_on_another_address(lab):
+    """Of the same database. The start guard refuses that unless a person asks for it."""
+    assert acted(lab, "restart", "cms", "force=True")[0] == 0
+    whole_site.wait_until_served(lab, "cms")
+
+
 def of_both_pairs(lab):
     return lab.runner("cmha.status")[1]["sites"]["lab"]
 
@@ -149,7 +155,7 @@ def test_a_new_java_behind_a_link_and_a_newer_driver_are_no_fault(lab):
 def test_a_proxy_has_no_database_behind_it_for_three_minutes(lab):
     balancer.configure(lab, balancer.configuration() + PROXY)
     with during(lab, BY_PROXY, *CMS):
-        start_anew(lab)
+        restart_on_another_address(lab)
         here, _ = healing.begin(lab, "cms")
         assert lab.faults("pair=cms") == []
         with holding_still(lab, "cms"), during(lab, faults.DATABASE_DOWN, "master"):
@@ -158,7 +164,7 @@ def test_a_proxy_has_no_database_behind_it_for_three_minutes(lab):
             looks_for(lab, peer(here), 180)
             finds(lab, here, "lacking")
             assert [line for line in advice(lab) if "cmha.failover" in line] == []
-    start_anew(lab)
+    restart_on_another_address(lab)
 
 
 def test_no_move_is_advised_for_a_database_that_is_read_only_for_both(lab):

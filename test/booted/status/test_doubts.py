@@ -11,6 +11,7 @@ from guide import wait_for
 from healing import holding_still
 from labs import CMS
 from live_faults import Fault, during
+from unguarded import forget_what_has_served
 
 pytestmark = pytest.mark.lab
 
@@ -87,6 +88,7 @@ def test_no_drill_stops_the_server_behind_a_pgbouncer_without_its_database(lab):
     programs.install(lab, "master", "pgbouncer")
     lab.on("master", "sh", "-ec", SET_UP_POOLER)
     with holding_still(lab, "cms"), during(lab, BY_POOLER, *CMS):
+        forget_what_has_served(lab, CMS[0])  # the pooler's port would count as another database
         assert status(lab)[1]["fitness"] == {}
         with during(lab, POOLER_WITHOUT_DATABASE, "master"):
             assert status(lab)[1]["fitness"] != {}

@@ -131,7 +131,7 @@ OF_MGMT = {
     "another uuid": Change(f"printf other >{AGENT_STATE}/uuid", "agent-identity-mismatch"),
     "a certificate of another authority": Change(certificate("foreign"), "server-refuses"),
     "a mount hangs": Change(hang(MONITOR), "mount-hangs"),
-    "harmless: the server by its address, its own name, an older release": Change(f"{agent(server_host='192.0.2.2', listening_hostname='localname')}; echo $(hostname -i) localname >>/etc/hosts; dpkg -i /root/7.1.4.deb"),
+    "harmless: the server by its address, its own name, an older patch": Change(f"{agent(server_host='192.0.2.2', listening_hostname='localname')}; echo $(hostname -i) localname >>/etc/hosts; dpkg -i /root/7.4.2.deb"),
     "its name is the balancer's": Change(resolve("mgmt.example.com", "192.0.2.2"), "listening-address-foreign"),
     "config.ini without its first line": Change(f"sed -i 1d {CONFIG}", "file-unusable"),
     "the port of the login page": Change(agent(server_port=7180), "settings-mismatch"),

@@ -5,6 +5,7 @@ import live_faults
 import programs
 from cmhalab import site
 from labs import CMS
+from unguarded import forget_what_has_served
 
 HOST = balancer.HOST
 # As db.properties names the proxy. MariaDB itself listens on loopback.
@@ -69,10 +70,7 @@ def connect_directly(lab):
 
 
 def _restart_on_another_database(lab):
-    """The start guard would refuse that, but a pair without a record starts."""
-    lab.on(
-        CMS[0], "crm_attribute", "--set-name", "cmha-record", "--name", "cmha-served", "--delete"
-    )
+    forget_what_has_served(lab, CMS[0])
     site.restart(lab.touched(), CMS)
 
 

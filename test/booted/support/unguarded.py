@@ -21,3 +21,8 @@ def past_the_guard(lab, host):
         yield
     finally:
         lab.on(host, "sh", "-c", _SWITCH, "sh", "on")
+
+
+def forget_what_has_served(lab, host):
+    """Of that host's pair. Without a record, the start guard lets it start on another database."""
+    lab.on(host, "crm_attribute", "--set-name", "cmha-record", "--name", "cmha-served", "--delete")
