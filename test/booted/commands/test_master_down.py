@@ -30,8 +30,8 @@ from recovering import dead_bmcs, server_pid
 
 pytestmark = pytest.mark.lab
 
-# By the words that follow "only with" on the page
-FENCING, DEVICE, NEITHER = "fencing", "a quorum device", "neither"
+# By the remarks of the page's lines that only such a pair needs
+FENCING, DEVICE, NEITHER = "unless fencing is off", "only with a quorum device", "neither"
 
 
 @pytest.fixture(
@@ -77,10 +77,10 @@ def follow(lab, protection):
             elif awaited := re.fullmatch('repeat until it shows "(.*)"', remark):
                 for host in where:
                     wait_for(lab, host, shows(command, awaited[1]), 300)
-            elif remark in ("", f"only with {protection}"):
+            elif remark in ("", protection):
                 printed += [lab.on(host, "timeout", "600", "sh", "-c", command) for host in where]
             else:
-                assert remark in (f"only with {FENCING}", f"only with {DEVICE}")
+                assert remark in (FENCING, DEVICE)
         return " ".join(" ".join(printed).split())
 
     return typed

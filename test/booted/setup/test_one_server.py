@@ -283,7 +283,7 @@ def test_preflight_names_no_step_of_the_finished_site(lab):
     code, report = lab.runner("cmha.preflight")
     assert (code, {each["code"] for each in findings_in(report)}) == (
         0,
-        {"no-fencing"},
+        {"no-fencing", "no-authentication"},
     )
 
 

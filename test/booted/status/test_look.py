@@ -22,6 +22,8 @@ MAPPINGS = (
     "fitness fitness:cluster pending health health:cluster health:service health:maintenance health:host "
     f"health:pacemaker health:cluster:nodes:cms1 health:cluster:resources:{SERVER}"
 ).split()
+# Declared, but sent only by a host of the last release, or during a stop by hand
+NOT_SENT = {"database_in_full", "stopped_on"}
 
 
 def test_the_unit_tests_hosts_answer_as_real_ones_do(lab):
@@ -36,7 +38,7 @@ def test_the_unit_tests_hosts_answer_as_real_ones_do(lab):
         )
         # a new fact needs only its declaration
         declared = answers.SHAPES.get(f"cmha_host.{place}", ())
-        assert there == sorted({*here, *declared}), place
+        assert there == sorted({*here, *declared} - NOT_SENT), place
 
 
 @pytest.mark.parametrize(
