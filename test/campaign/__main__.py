@@ -10,8 +10,8 @@ few seconds, but not with HIGHSTATES=0. With LINKS=2 Corosync has a second netwo
 With KEEP=1 the lab goes on standing at the first round that falls short. The last line is ``N rounds, seed S:
 M short``; the exit status is 0 for M = 0 alone.
 
-The server is Cloudera Manager 5 with its init script, so a stop by hand holds only with PAIR=mgmt, or with
-LAB_CM=7 in the environment.
+The server is Cloudera Manager 5 with its init script. With LAB_CM=7 in the environment, it has cmha's
+resource agent.
 
     make campaign FAULTS=2 ROUNDS=30 SEED=1 [PAIR=cms] [FAULT=words] [LAB=name] [KEEP=1]
 

@@ -369,14 +369,11 @@ def _stop_by_hand(field, host):
 
 
 def _start_what_is_held(field, host):
-    """Only the active host has a service to stop, and may start it. A stop holds only with cmha's resource
-    agents; with any other, the round expects Pacemaker to start the service."""
-    if not field.has_cmhas_agent(host):
-        return
-    is_running = field.lab.code(host, "systemctl", "is-active", field.service) == 0
-    if is_running or field.active_node() != host:
-        raise LabError(f"Pacemaker has undone the stop by hand on {host}")
-    field.lab.on(host, "systemctl", "start", field.service)
+    """Where Pacemaker has the service on no host, this start fails, but it ends the stop."""
+    for each in field.hosts:
+        if field.try_on(each, "systemctl", "is-active", field.service) == "active":
+            raise LabError(f"Pacemaker has undone the stop by hand, on {each}")
+    field.try_on(host, "systemctl", "start", field.service)
 
 
 def _stop_and_crash(field, host):

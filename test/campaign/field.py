@@ -37,6 +37,7 @@ _ADVICE = re.compile(
     rf"{_STOP}|"
     r"crm_resource --(?:cleanup|refresh|clear) --resource [\w-]+|stonith_admin --cleanup --history [\w-]+"
     r"|pkill -KILL pacemakerd|salt [\w-]+ cib_disk\.save|service salt-master restart"
+    r"|systemctl start cloudera-scm-\w+"
     r"|salt-run cmha\.failover \w+(?: site=\w+)? drill=True"
 )
 # After a cut, Salt's own connection can stay dead for minutes
@@ -169,11 +170,6 @@ class Field:
             if len(found) == 1:
                 return found[0]
         raise LabError(f"nobody says where {self.service} is")
-
-    def has_cmhas_agent(self, host):
-        """Whether Pacemaker runs the service by one of cmha's resource agents, as that host says."""
-        primitive = f"//primitive[@id='{self.service}']"
-        return 'provider="cm"' in self.lab.on(host, "cibadmin", "--query", "--xpath", primitive)
 
     def peer(self, host):
         (other,) = set(self.hosts) - {host}
