@@ -14,8 +14,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib import heal_constraint, pause_mark
-from _cmha.cloudera import heal_note
+from _cmha.cib import pause_mark
 from _cmha.host.cloudera import cmha_page
 from _cmha.host.configuration import crm_change
 from _cmha.host.corosync import cmha_corosync, cmha_logs
@@ -30,11 +29,6 @@ from _cmha.util.findings import WARNING, Finding
 _PAUSE, _SHORT_PAUSE = 1, 0.4
 # Looks at a cluster that rests until nothing more is expected of it
 _PATIENCE = 10
-
-_TRIES_NO_MORE = (
-    "the start has failed on every node, and the cluster makes no further attempt; "
-    "fix the service, then run:"
-)
 
 # What a run of states has done so far. Salt sets it when it calls a state itself, and only then
 __running__ = {}
@@ -526,12 +520,10 @@ def started(name, nodes=None, port=None, timeout=600):
 def _why_nothing_will_happen(name, is_first_look):
     if is_first_look and pause_mark.in_force(_says(crm.query) or ""):
         return "the pair is paused, so Pacemaker does nothing until you run salt-run cmha.resume"
-    if not _says(crm.given_up, name):
-        return None
-    cib = _says(crm.query)
-    if cib and heal_constraint.read_seconds(cib) and heal_note.for_status()["runs"]:
-        return "the start has failed on every node; fix the service, and self-healing will start it again"
-    return f"{_TRIES_NO_MORE} crm_resource --cleanup --resource {name}"
+    if _says(crm.given_up, name):
+        # The start guard may have refused, and then nothing is broken. Status can tell.
+        return "the start has failed on every node; to see what to do, run salt-run cmha.status"
+    return None
 
 
 def _says(function, *arguments):

@@ -289,9 +289,9 @@ def test_what_failed_is_not_started_though_pacemaker_lists_it_so(state, cluster)
     assert "after 3 s: cm has failed on cms1" in result["comment"]
 
 
-def stop_after_failed_starts(cluster, *nodes):
+def stop_after_failed_starts(cluster, *nodes, reason="no disk"):
     failures = "".join(
-        f'<failure op_key="cm_start_0" task="start" node="{node}" exitcode="1" exitreason="no disk"/>'
+        f'<failure op_key="cm_start_0" task="start" node="{node}" exitcode="1" exitreason="{reason}"/>'
         for node in nodes
     )
     cluster.mon = cluster.mon.replace('role="Started" active="true"', 'role="Stopped"')
@@ -311,15 +311,22 @@ def test_started_nowhere_with_the_reason(state, cluster):
     )
 
 
-def test_no_waiting_for_what_the_cluster_has_given_up(state, cluster):
-    stop_after_failed_starts(cluster, "cms1", "cms2")
+@pytest.mark.parametrize(
+    "reason",
+    [
+        "no disk",
+        "refused: the server is 7.13.1, but has last served as 7.4.4",
+        "error",  # all that an init script tells of the start guard's refusal
+    ],
+)
+def test_no_waiting_for_what_the_cluster_has_given_up(state, cluster, reason):
+    """After a refusal nothing is broken, and no retry helps. Only status knows what does."""
+    stop_after_failed_starts(cluster, "cms1", "cms2", reason=reason)
     result = state.started("cm", NODES, timeout=600)
     assert result["result"] is False
-    assert "start failed on cms2: no disk" in result["comment"]
-    assert (
-        "makes no further attempt; fix the service, then run: crm_resource --cleanup --resource cm"
-        in result["comment"]
-    )
+    assert f"start failed on cms2: {reason}" in result["comment"]
+    assert result["comment"].endswith("salt-run cmha.status")
+    assert [word for word in ("fix", "--cleanup") if word in result["comment"]] == []
     assert state.time.monotonic() == 0
 
 
