@@ -2,6 +2,9 @@
 # No step of the guide: stop_by_hand. systemd tells the start guard of each stop, and the CIB says whether it holds.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% elif cmha.get('hold') %}
+
+include:
+  - cmha.identity
 {% for path, source in cmha.hold.unit_files.items() %}
 
 cmha {{ path }}:
@@ -15,6 +18,8 @@ cmha {{ path }}:
     - mode: '0644'
     - dir_mode: '0755'
     - makedirs: true
+    - require:
+      - sls: cmha.identity
     - onchanges_in:
       - cmd: cmha systemd reports a stop by hand
 {% endfor %}
@@ -24,6 +29,8 @@ cmha {{ path }}:
 cmha no {{ path }}:
   file.absent:
     - name: {{ data(path) }}
+    - require:
+      - sls: cmha.identity
     - onchanges_in:
       - cmd: cmha systemd reports a stop by hand
 {% endfor %}

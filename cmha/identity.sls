@@ -7,4 +7,11 @@ cmha whose cluster is here:
   cmha_corosync.no_other_cluster:
     - name: {{ data(cmha.cluster_name) }}
     - nodes: {{ data(cmha.nodes) }}
+    # These can't require it themselves, since cmha.clean applies them too. Salt ignores one that isn't in the run.
+    - require_in:
+      - sls: cmha.no_alerts
+      - sls: cmha.no_boot
+      - sls: cmha.no_guard
+      - sls: cmha.no_heal
+      - sls: cmha.no_hold
 {% endif %}

@@ -5,11 +5,14 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 include:
+  - cmha.identity
   - cmha.packages
 
 cmha server agent asks by:
   pkg.installed:
     - name: curl
+    - require:
+      - sls: cmha.identity
 {% if salt['cmd.has_exec']('curl') %}
     # for an unless, Salt would load every module in each run
     - pkgs: []

@@ -3,6 +3,7 @@
 import base64
 import copy
 import logging
+import os
 from pathlib import Path
 
 import pytest
@@ -169,3 +170,54 @@ def test_a_host_that_has_curl_needs_no_unless(show, tmp_path):
     (tmp_path / "curl").touch(0o755)
     assert {"pkgs": []} in arguments()
     assert "unless" not in str(arguments())
+
+
+FAILED_IDENTITY = """
+include:
+  - cmha.host
+another cluster:
+  test.fail_without_changes:
+    - require_in:
+      - cmha_corosync: cmha whose cluster is here
+"""
+OWN_AGENT = with_("pairs:cms:pacemaker:primitives:cloudera-scm-server:agent", "ocf:cm:server")
+SWITCHED_OFF = {
+    "alerts": False,
+    "self_heal": False,
+    "start_guard": False,
+    "stop_by_hand": "restart",
+}
+NOT_BEGUN = ("One or more requisite failed", "State was not run")
+
+
+@pytest.fixture
+def foreign_host(file_root, monkeypatch, request):
+    """The state file that applies cmha.host with an identity that fails."""
+    own = file_root / "failed_identity.sls"
+    own.write_text(FAILED_IDENTITY)
+    request.addfinalizer(own.unlink)
+    # The other cluster may be cmha's too, and then has files to lose.
+    is_there, is_file = os.path.lexists, os.path.isfile
+    monkeypatch.setattr(os.path, "lexists", lambda path: "cmha" in str(path) or is_there(path))
+    monkeypatch.setattr(
+        os.path, "isfile", lambda path: path == "/usr/lib/cmha/heal" or is_file(path)
+    )
+    return own.stem
+
+
+@pytest.mark.parametrize(
+    ("settings", "files"),
+    [
+        ({"self_heal": True}, {"hold", "server", "guard", "heal", "alerts"}),
+        (SWITCHED_OFF, {"no_alerts", "no_guard", "no_heal", "no_hold"}),
+        ({"start_on_boot": "always"}, {"no_boot"}),
+        ({"start_on_boot": "after_clean_shutdown"}, {"boot"}),
+    ],
+)
+def test_no_state_is_begun_on_a_host_of_another_cluster(minion, foreign_host, settings, files):
+    done = minion.cmd("state.sls", foreign_host, test=True, pillar={"cmha": OWN_AGENT | settings})
+    assert isinstance(done, dict), done
+    states = [each for each in done.values() if each["__sls__"] != foreign_host]
+    assert {each["__sls__"] for each in states} >= {f"cmha.{name}" for name in files}
+    begun = {each["__sls__"] for each in states if not each["comment"].startswith(NOT_BEGUN)}
+    assert begun == set()

@@ -506,6 +506,8 @@ cms1:
         name: /etc/systemd/system/cloudera-scm-server.service.d/cmha-hold.conf
         onchanges_in:
         - {cmd: cmha systemd reports a stop by hand}
+        require:
+        - {sls: cmha.identity}
         source: salt://cmha/files/hold/cmha-hold.conf
         template: jinja
         user: root
@@ -520,6 +522,8 @@ cms1:
         name: /etc/systemd/system/cmha-hold@.service
         onchanges_in:
         - {cmd: cmha systemd reports a stop by hand}
+        require:
+        - {sls: cmha.identity}
         source: salt://cmha/files/hold/cmha-hold@.service
         template: jinja
         user: root
@@ -534,6 +538,8 @@ cms1:
         name: /etc/systemd/system/multi-user.target.d/cmha-hold.conf
         onchanges_in:
         - {cmd: cmha systemd reports a stop by hand}
+        require:
+        - {sls: cmha.identity}
         source: salt://cmha/files/hold/cmha-hold-at-boot.conf
         template: jinja
         user: root
@@ -554,6 +560,12 @@ cms1:
           id: cms2
           name: cms2
           nodeid: 2
+        require_in:
+        - {sls: cmha.no_alerts}
+        - {sls: cmha.no_boot}
+        - {sls: cmha.no_guard}
+        - {sls: cmha.no_heal}
+        - {sls: cmha.no_hold}
   cmha.managed:
     cmha cluster manages cloudera-scm-server:
       cmha_maintenance.left:
@@ -698,7 +710,11 @@ cms1:
         template: jinja
         user: root
     cmha server agent asks by:
-      pkg.installed: {name: curl, unless: command -v curl}
+      pkg.installed:
+        name: curl
+        require:
+        - {sls: cmha.identity}
+        unless: command -v curl
   cmha.shared_key:
     cmha shared key:
       cmha_corosync.key_taken:
@@ -1367,6 +1383,8 @@ mgmt1:
         name: /etc/systemd/system/cloudera-scm-agent.service.d/cmha-hold.conf
         onchanges_in:
         - {cmd: cmha systemd reports a stop by hand}
+        require:
+        - {sls: cmha.identity}
         source: salt://cmha/files/hold/cmha-hold.conf
         template: jinja
         user: root
@@ -1381,6 +1399,8 @@ mgmt1:
         name: /etc/systemd/system/cmha-hold@.service
         onchanges_in:
         - {cmd: cmha systemd reports a stop by hand}
+        require:
+        - {sls: cmha.identity}
         source: salt://cmha/files/hold/cmha-hold@.service
         template: jinja
         user: root
@@ -1395,6 +1415,8 @@ mgmt1:
         name: /etc/systemd/system/multi-user.target.d/cmha-hold.conf
         onchanges_in:
         - {cmd: cmha systemd reports a stop by hand}
+        require:
+        - {sls: cmha.identity}
         source: salt://cmha/files/hold/cmha-hold-at-boot.conf
         template: jinja
         user: root
@@ -1415,6 +1437,12 @@ mgmt1:
           id: mgmt2
           name: mgmt2
           nodeid: 2
+        require_in:
+        - {sls: cmha.no_alerts}
+        - {sls: cmha.no_boot}
+        - {sls: cmha.no_guard}
+        - {sls: cmha.no_heal}
+        - {sls: cmha.no_hold}
   cmha.managed:
     cmha cluster manages cloudera-scm-agent:
       cmha_maintenance.left:
@@ -1559,7 +1587,11 @@ mgmt1:
         template: jinja
         user: root
     cmha server agent asks by:
-      pkg.installed: {name: curl, unless: command -v curl}
+      pkg.installed:
+        name: curl
+        require:
+        - {sls: cmha.identity}
+        unless: command -v curl
   cmha.shared_key:
     cmha shared key:
       cmha_corosync.key_taken:
