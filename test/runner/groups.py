@@ -111,9 +111,6 @@ ROWS = {
 for _group, (_pattern, *_) in GROUPS.items():
     if _pattern.startswith("test/booted/"):
         ROWS.setdefault(_pattern.split("/")[2], []).append(_group)
-# These names were released with tests that lie in other folders
-ROWS["changes"] += ["status", "cleanups", "server-checks", "environments"]
-ROWS["sites"] = ["sites", "drift"]
 
 # What `make test-quick` leaves out of test/unit: files that wait in real time, for processes, sockets or
 # timeouts, and the fuzzer. They stay in their groups.

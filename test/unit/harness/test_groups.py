@@ -89,18 +89,3 @@ def test_a_folder_stands_for_all_its_tests(formula):
     for folder in {path.parent for path in formula.glob("test/booted/*/test_*.py")} or [None]:
         ids = (f"{path.relative_to(formula)}::a[trixie]" for path in folder.glob("test_*.py"))
         assert set(map(groups.group_of, ids)) <= set(groups.ROWS[folder.name])
-
-
-@pytest.mark.parametrize(
-    ("name", "files"),
-    [
-        ("sites", "salt/sites changes/nothing_to_do changes/option_drift"),
-        (
-            "changes",
-            "cloudera/claim commands/clean salt/environments status/look",
-        ),
-    ],
-)
-def test_a_released_name_still_runs_its_files_in_other_folders(name, files):
-    ids = (f"test/booted/{file.replace('/', '/test_')}.py::a" for file in files.split())
-    assert set(map(groups.group_of, ids)) <= set(asked(name).stdout.split())
