@@ -25,3 +25,4 @@ cmha:
         net:
           host: 10.1.0.9            # its address
           algorithm: ffsplit
+          tls: required
