@@ -399,7 +399,7 @@ def stops(request, cm, pair, master):
 
 def test_the_plan_names_running_commands_if_the_server_would_stop(stops, screen, monkeypatch):
     monkeypatch.setattr(plan.cmha_reconfigure, "reconfigure", lambda *_, test: None)
-    (planned,) = plan.plans({}, [("east", WITH_API)])
+    (planned,) = plan.plans({}, [("east", {**WITH_API, "members": ["h1", "h2"]})])
     shown = screen({"report": "plan", "sites": {"east": {"cms": planned}}})
     assert str(shown).count("RollingRestart") == stops
 
