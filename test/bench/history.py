@@ -5,8 +5,10 @@ and rejoin, and two crashes: 44 entries. The hosts' journals lie in the master's
 """
 
 import json
+import os
 import statistics
 import time
+from pathlib import Path
 
 import figures
 from journals import fenced, lost, member, operation, put_into_mine
@@ -103,6 +105,7 @@ def compare(master):
 def _measure(master):
     """By command, a row of medians. The runs alternate. ``first_ratio``: of the run that merges the year."""
     fill(master.opts, master.sites)
+    _backdate_start(master.opts)
     first, printed = _timed(master, COMMANDS["history since=1y"])
     found = len(json.loads(printed)["entries"])
     if found < ENTRIES * 2 * len(master.sites):
@@ -119,6 +122,14 @@ def _measure(master):
         }
         for name, command in COMMANDS.items()
     }
+
+
+def _backdate_start(opts):
+    """Soon after the master's start, cmha would ask the hosts for their journals, and not the mine."""
+    then = time.time() - 3600
+    for path in (Path(opts["pidfile"]), Path(opts["sock_dir"], "master_event_pub.ipc")):
+        if path.exists():
+            os.utime(path, (then, then))
 
 
 def _timed(master, command):
