@@ -103,8 +103,10 @@ if [ -e busy ]; then # it says nothing, once
     exit 1
 fi
 case $1-$2 in
-    start-*-agent | restart-*-agent) start ;;
-    start-*supervisord) rm -f "state-$2" ;;
+    restart-*-agent) start ;;
+    start-*supervisord) # and the agent
+        rm -f "state-$2"
+        start ;;
     stop-*-agent) sed -i s/running/stopped/ agent ;;
     stop-*supervisord)
         rm -f "state-$2"

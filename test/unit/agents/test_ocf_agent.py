@@ -137,9 +137,9 @@ def test_start_fails_with_the_service(agent):
     assert agent.run("start").returncode == GENERIC
 
 
-def test_the_supervisor_starts_before_the_agent(host):
+def test_one_call_starts_the_supervisor_and_the_agent(host):
     host.install("stop_supervisord")
-    assert host.run("start").calls == [f"start {UNIT}", f"start {SERVICE}"]
+    assert host.run("start").calls == [f"start {UNIT} {SERVICE}"]
 
 
 def test_stop_is_a_hard_stop(agent):

@@ -52,7 +52,7 @@ def test_the_packages_of_now_count(host, rendered_for, release):
     host.install(rendered_for)
     host.boot_with_systemd()
     host.install_cloudera(release)
-    assert host.run("start").calls == [f"start {SUPERVISOR_UNITS[release]}", f"start {SERVICE}"]
+    assert host.run("start").calls == [f"start {SUPERVISOR_UNITS[release]} {SERVICE}"]
     assert host.run("monitor").returncode == SUCCESS
     assert stop(host) == unit_stops(release)
 
