@@ -14,6 +14,8 @@ include:
   - cmha.manual_fencing
   - cmha.boot
   - cmha.firewall
+{# Before the guard, which would make the alert agent's directory: a test run can't foresee that #}
+  - cmha.alerts
 {# The resource agents ask the guard #}
 {% if cmha.get('guard') %}
   - cmha.guard
@@ -26,7 +28,6 @@ include:
   - cmha.server
 {% endif %}
   - cmha.resource
-  - cmha.alerts
 {% if cmha.get('healer') %}
   - cmha.heal
 {% elif cmha.get('self_heal') is sameas false %}
