@@ -75,10 +75,9 @@ def test_a_pair_of_crmsh_with_fencing(ready):
         assert key[:32] not in printed
 
         lab.write_pillar(printed)
-        assert additions(lab) == {
+        assert additions(lab) == {  # crmsh's own default gives a device enough time to stop
             "alerts:cmha",
             *TAGS,
-            *(f"ipmi-{host}:operations:stop" for host in CMS),
             "properties:no-quorum-policy",
             "properties:cluster-recheck-interval",
             "ipmi-cms1:params:pcmk_delay_base",
