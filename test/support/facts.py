@@ -171,6 +171,7 @@ _ANSWERS = {
             "failures": [FAILURE],
             "fencing": False,
             "goes_on": False,
+            "is_manual": False,
             "fencings": [_FENCING],
         },
         "leftovers": [{"id": "cli-prefer-cm", "resource": "cm", "node": None}],

@@ -31,14 +31,16 @@ def test_the_unit_tests_hosts_answer_as_real_ones_do(lab):
     real = lab.ask(["cms1"], "cmha_look.everything", "cmha.host")["cms1"]
     assumed = facts.answer("cmha_look.everything")
     assert sorted(real) == sorted(assumed)
+    sent, expected = {}, {}
     for place in MAPPINGS:
-        there, here = (
+        sent[place], here = (
             sorted(functools.reduce(operator.getitem, place.split(":"), each))
             for each in (real, assumed)
         )
         # a new fact needs only its declaration
         declared = answers.SHAPES.get(f"cmha_host.{place}", ())
-        assert there == sorted({*here, *declared} - NOT_SENT), place
+        expected[place] = sorted({*here, *declared} - NOT_SENT)
+    assert sent == expected
 
 
 @pytest.mark.parametrize(
