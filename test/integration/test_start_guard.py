@@ -400,6 +400,35 @@ def test_a_cib_that_a_power_cut_has_emptied_is_read_from_its_backup(standby):
     assert standby.ask() == REFUSES
 
 
+HOLD_TAG = f'<tag id="cmha-hold">\n<obj_ref id="{SERVICE}"/>\n</tag>\n</tags>'
+OWN_AGENT, SCRIPT = 'class="ocf" provider="cm" type="server"', f'class="lsb" type="{SERVICE}"'
+
+
+@pytest.mark.parametrize(
+    ("stopped_as", "is_held"),
+    [
+        (f'id="{SERVICE}" {SCRIPT}', False),
+        (f'id="{SERVICE}" {UNIT}', False),
+        (f'id="{SERVICE}" {WRAPPER}', False),
+        (f'id="renamed" {UNIT}', False),
+        # That agent ends the watch before its own stop, so only a person's is heard
+        (f'id="{SERVICE}" {OWN_AGENT}', True),
+    ],
+)
+def test_pacemakers_stop_for_a_change_to_cmhas_agent_is_no_stop_by_hand(pair, stopped_as, is_held):
+    xml = cib("stopping", "stopped").replace("</tags>", HOLD_TAG)
+    host, _ = pair(
+        xml.replace(f'<lrm_resource id="{SERVICE}" {OWN_AGENT}', f"<lrm_resource {stopped_as}")
+    )
+    shown = "ActiveState=active ActiveEnterTimestampMonotonic=1"
+    host.play("systemctl", f"[ $1 != list-jobs ] || exec cat jobs; printf '%s\\n' {shown}")
+    host.play("wall", "cat >terminals")
+    host.write("jobs", f"77 {SERVICE}.service stop waiting\n")
+    host.script.write_text(host.script.read_text().replace('9<"$GUARD"', '9<"$0"'))  # its lock
+    assert host.run("note-stop", SERVICE).stderr == ""
+    assert ("cmha-stopped" in host.cib.read_text()) == is_held
+
+
 def test_shellcheck_finds_nothing(standby):
     shellcheck = Path(sys.executable).with_name("shellcheck")
     done = subprocess.run([shellcheck, standby.script], capture_output=True, text=True, check=False)

@@ -48,6 +48,12 @@ has_own_agent() {
     has_element primitive "id=\"$RESOURCE\"" 'class="ocf"' 'provider="cm"'
 }
 
+# After a change of the resource's agent or name, Pacemaker stops the service by the agent that its history names.
+may_be_stopped_by_other_agent() {
+    ! has_own_agent || say "$cib" | grep -F '<lrm_resource ' | grep -F -e " id=\"$RESOURCE\"" -e " type=\"$SERVICE\"" |
+        grep -qvF ' provider="cm"'
+}
+
 is_mounted_by_cluster() { # the path $1, by a Filesystem resource
     local point
     for point in $(say "$cib" | sed -n '/<nvpair .*name="directory"/ s/.* value="\([^"]*\)".*/\1/p'); do

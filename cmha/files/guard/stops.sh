@@ -27,7 +27,7 @@ keep_watching() {
 }
 
 is_pacemakers_stop() { # with an lsb: or a systemd: agent, only a systemctl is known to be a person's
-    ! has_own_agent && { [ -z "$(find_systemctl 'stop|--now')" ] || is_being_stopped; }
+    may_be_stopped_by_other_agent && { [ -z "$(find_systemctl 'stop|--now')" ] || is_being_stopped; }
 }
 
 answer_stop() { # by a person or a package, of the unit $1
