@@ -127,6 +127,7 @@ is_held_for_probe() {
 
 # Before each stop of cmha's own, which the guard would take for a person's
 stop_watching_stops() {
+    export CMHA_OWN_STOP=yes # see is_agents_stop of the guard
     [ -e "$HOLD_UNIT" ] || return 0
     # shellcheck disable=SC2046 # one word each
     timeout 40 systemctl stop $(list_watches) || :

@@ -402,6 +402,17 @@ def test_a_cib_that_a_power_cut_has_emptied_is_read_from_its_backup(standby):
 
 HOLD_TAG = f'<tag id="cmha-hold">\n<obj_ref id="{SERVICE}"/>\n</tag>\n</tags>'
 OWN_AGENT, SCRIPT = 'class="ocf" provider="cm" type="server"', f'class="lsb" type="{SERVICE}"'
+OF_OWN_STOP = {**OWN, "CMHA_OWN_STOP": "yes"}
+
+
+def does_stop_hold(host):
+    shown = "ActiveState=active ActiveEnterTimestampMonotonic=1"
+    host.play("systemctl", f"[ $1 != list-jobs ] || exec cat jobs; printf '%s\\n' {shown}")
+    host.play("wall", "cat >terminals")
+    host.write("jobs", f"77 {SERVICE}.service stop waiting\n")
+    host.script.write_text(host.script.read_text().replace('9<"$GUARD"', '9<"$0"'))  # its lock
+    assert host.run("note-stop", SERVICE).stderr == ""
+    return "cmha-stopped" in host.cib.read_text()
 
 
 @pytest.mark.parametrize(
@@ -420,13 +431,22 @@ def test_pacemakers_stop_for_a_change_to_cmhas_agent_is_no_stop_by_hand(pair, st
     host, _ = pair(
         xml.replace(f'<lrm_resource id="{SERVICE}" {OWN_AGENT}', f"<lrm_resource {stopped_as}")
     )
-    shown = "ActiveState=active ActiveEnterTimestampMonotonic=1"
-    host.play("systemctl", f"[ $1 != list-jobs ] || exec cat jobs; printf '%s\\n' {shown}")
-    host.play("wall", "cat >terminals")
-    host.write("jobs", f"77 {SERVICE}.service stop waiting\n")
-    host.script.write_text(host.script.read_text().replace('9<"$GUARD"', '9<"$0"'))  # its lock
-    assert host.run("note-stop", SERVICE).stderr == ""
-    assert ("cmha-stopped" in host.cib.read_text()) == is_held
+    assert does_stop_hold(host) == is_held
+
+
+@pytest.mark.parametrize(
+    ("environments", "is_held"),
+    [([OF_OWN_STOP], False), ([OF_OWN_STOP, {}], True), ([OWN], True), ([], True)],
+    ids=["the agent's", "also a person's", "a person's who debugs agents", "by D-Bus"],
+)
+def test_a_stop_that_is_heard_because_systemds_restart_has_started_the_watch_again(
+    pair, environments, is_held
+):
+    host, _ = pair(cib("stopping", "stopped").replace("</tags>", HOLD_TAG))
+    for environment in environments:
+        host.executes("systemctl", "stop", SERVICE, **environment)
+    host.write("typed", "".join(f"{each.pid}\n" for each in host.processes))
+    assert does_stop_hold(host) == is_held
 
 
 def test_shellcheck_finds_nothing(standby):

@@ -20,7 +20,7 @@ _PLAYED = {
     "pgrep": """
         case $* in
             -P*) cat children ;;
-            -f*) cat typed ;;
+            -f*) grep . typed ;;
             *) [ ! -e cluster-is-stopped ] && echo 1 ;;
         esac""",
     "ps": """

@@ -8,7 +8,7 @@ note_stop() { # of the unit $1
     if has_listed_job "cmha-hold@$1" restart; then
         keep_watching "$1"
     elif has_listed_job "$1" stop; then
-        if is_own_unit "$1" && ! is_passed_on "$1"; then
+        if is_own_unit "$1" && ! is_agents_stop && ! is_passed_on "$1"; then
             # one at a time: a stop of the supervisor reaches the agent's watch too
             {
                 flock -w 20 9
@@ -24,6 +24,16 @@ note_stop() { # of the unit $1
 # for as long as the guard takes. At a shutdown, systemd refuses.
 keep_watching() {
     timeout 5 systemctl start --no-block --job-mode=ignore-dependencies "cmha-hold@$1.service" 2>/dev/null
+}
+
+# systemd's restart of a service that has died can start the watch again, just after a resource agent has stopped it.
+is_agents_stop() {
+    local units pids pid
+    units=$(say "$UNITS" | tr ' ' '|')
+    pids=$(pgrep -f "^([^ ]*/)?systemctl (.* )?(stop|disable|mask) (.* )?($units)(\.service)?( |\$)") || return
+    for pid in $pids; do
+        has_word "$pid" environ CMHA_OWN_STOP=yes || return
+    done
 }
 
 is_pacemakers_stop() { # with an lsb: or a systemd: agent, only a systemctl is known to be a person's
