@@ -133,6 +133,20 @@ def test_a_stop_on_the_standby_says_where_the_service_keeps_running(lab, pair):
     assert f"was stopped by hand on {active}" in said[0]
 
 
+@pytest.mark.parametrize("pair", PAIRS)
+def test_the_resource_agents_stop_does_not_hold_where_the_watch_hears_it(lab, pair):
+    """As when systemd's restart of a dead service starts the watch again."""
+    active = begin(lab, pair)
+    standby, service = peer(active), service_of(active)
+    wait_for_watch(lab, active)
+    with drop_in(lab, [active], "[Unit]\nRefuseManualStop=yes\n", unit="cmha-hold@"):
+        lab.on(active, "crm_resource", "--move", "--resource", service, "--node", standby)
+        at_rest(lab, active, 300)
+    lab.on(active, "crm_resource", "--clear", "--resource", service)
+    assert not is_held(lab, active)
+    wait_for_service(lab, standby)
+
+
 def test_a_stop_holds_while_systemds_restart_waits_for_the_start_guard(lab):
     active = begin(lab, "cms")
     slow = "/run/systemd/system/cmha-guard.service.d"

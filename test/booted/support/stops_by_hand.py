@@ -42,9 +42,9 @@ def stop_and_listen(lab, host, unit=None):
 
 
 @contextlib.contextmanager
-def drop_in(lab, hosts, text):
-    """A site's own lines for the unit of the pair's service."""
-    folder = f"/run/systemd/system/{service_of(hosts[0])}.service.d"
+def drop_in(lab, hosts, text, unit=None):
+    """A site's own lines for the unit of the pair's service, or for another one."""
+    folder = f"/run/systemd/system/{unit or service_of(hosts[0])}.service.d"
     for host in hosts:
         lab.on(host, "mkdir", "-p", folder)
         lab.write(host, f"{folder}/site.conf", text)
