@@ -421,7 +421,9 @@ def does_stop_hold(host):
         (f'id="{SERVICE}" {SCRIPT}', False),
         (f'id="{SERVICE}" {UNIT}', False),
         (f'id="{SERVICE}" {WRAPPER}', False),
+        (f'id="{SERVICE}" class="ocf" provider="cm" type="of-the-site"', False),
         (f'id="renamed" {UNIT}', False),
+        (f'id="renamed" class="systemd" type="{SERVICE}.service"', False),
         # That agent ends the watch before its own stop, so only a person's is heard
         (f'id="{SERVICE}" {OWN_AGENT}', True),
     ],
@@ -446,6 +448,27 @@ def test_a_stop_that_is_heard_because_systemds_restart_has_started_the_watch_aga
     for environment in environments:
         host.executes("systemctl", "stop", SERVICE, **environment)
     host.write("typed", "".join(f"{each.pid}\n" for each in host.processes))
+    assert does_stop_hold(host) == is_held
+
+
+@pytest.mark.parametrize(
+    ("words", "is_held"),
+    [
+        (f"stop {SERVICE}", True),
+        (f"--no-ask-password stop nginx {SERVICE}.service", True),
+        (f"disable {SERVICE} --now", True),
+        ("stop cloudera*", True),
+        ("stop nginx", False),
+        ("disable --now nginx", False),
+    ],
+)
+def test_with_a_systemd_agent_only_a_systemctl_for_the_service_is_a_persons_stop(
+    pair, words, is_held
+):
+    """Pacemaker 1.1 records no pending stop."""
+    host, _ = pair(cib("started", "stopped", agent=UNIT).replace("</tags>", HOLD_TAG))
+    matches = f'echo "systemctl {words}" | grep -qE "$2" && echo {os.getpid()}'
+    host.play("pgrep", f"case $1 in -f) {matches} ;; -P) exit 1 ;; *) echo 1 ;; esac")
     assert does_stop_hold(host) == is_held
 
 

@@ -50,8 +50,10 @@ has_own_agent() {
 
 # After a change of the resource's agent or name, Pacemaker stops the service by the agent that its history names.
 may_be_stopped_by_other_agent() {
-    ! has_own_agent || say "$cib" | grep -F '<lrm_resource ' | grep -F -e " id=\"$RESOURCE\"" -e " type=\"$SERVICE\"" |
-        grep -qvF ' provider="cm"'
+    local own=' type="(server|agent)"'
+    ! has_own_agent || say "$cib" | grep -F '<lrm_resource ' |
+        grep -E " id=\"$RESOURCE\"| type=\"($SERVICE|(cloudera-scm-)?supervisord)(\.service)?\"" |
+        grep -qvE "$own.* provider=\"cm\"| provider=\"cm\".*$own"
 }
 
 is_mounted_by_cluster() { # the path $1, by a Filesystem resource
@@ -148,9 +150,13 @@ is_typed_after_stop() { # while a start of Pacemaker's that the stop has overtak
 
 find_systemctl() { # the pid of one with a word that matches $1, unless Pacemaker has run it
     local pid
-    for pid in $(pgrep -f "^([^ ]*/)?systemctl (.* )?($1)( |\$)"); do
+    for pid in $(list_systemctls "$1"); do
         grep -qsF /pacemaker.service "/proc/$pid/cgroup" || { echo "$pid" && return; }
     done
+}
+
+list_systemctls() {
+    pgrep -f "^([^ ]*/)?systemctl (.* )?($1)( |\$)"
 }
 
 # Only the executor's own children count: whatever a resource agent has started inherits the environment.

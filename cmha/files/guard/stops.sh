@@ -28,16 +28,15 @@ keep_watching() {
 
 # systemd's restart of a service that has died can start the watch again, just after a resource agent has stopped it.
 is_agents_stop() {
-    local units pids pid
-    units=$(say "$UNITS" | tr ' ' '|')
-    pids=$(pgrep -f "^([^ ]*/)?systemctl (.* )?(stop|disable|mask) (.* )?($units)(\.service)?( |\$)") || return
+    local pids pid
+    pids=$(list_systemctls "$STOP_WORDS") || return
     for pid in $pids; do
         has_word "$pid" environ CMHA_OWN_STOP=yes || return
     done
 }
 
 is_pacemakers_stop() { # with an lsb: or a systemd: agent, only a systemctl is known to be a person's
-    may_be_stopped_by_other_agent && { [ -z "$(find_systemctl 'stop|--now')" ] || is_being_stopped; }
+    may_be_stopped_by_other_agent && { [ -z "$(find_systemctl "$STOP_WORDS")" ] || is_being_stopped; }
 }
 
 answer_stop() { # by a person or a package, of the unit $1
@@ -79,7 +78,7 @@ describe_service_on_peer() {
 
 begin_stop() { # of the unit $1
     local by reason=systemctl holder=''
-    by=$(id -nu "$(cat "/proc/$(find_systemctl 'stop|--now')/loginuid")") || by=root
+    by=$(id -nu "$(cat "/proc/$(find_systemctl "$STOP_WORDS")/loginuid")") || by=root
     ! is_installing || reason=package
     # Whatever this host gets from now on is a person's work. A look at a standby's directories may mount a disk.
     if is_placed_on "$NODE" || ! (only='' && find_differences); then
