@@ -2,7 +2,6 @@
 
 import json
 import subprocess
-import sys
 import uuid
 from pathlib import Path
 
@@ -92,16 +91,10 @@ def host(ready, request, tmp_path_factory):
     plugins = str(tmp_path_factory.mktemp("plugins"))
     for package in Path(_made("debs dnf-plugins-core")).glob("*plugins*.deb"):
         subprocess.run(["dpkg-deb", "-x", package, plugins], check=True)
-    bound = [f"--bind-ro={each}" for each in (sys.prefix, FORMULA, plugins)]
-    command = [
-        LAB / "inside-image",
-        _made(IMAGES[request.param]),
-        *bound,
-        "--",
-        sys.executable,
-        "-c",
-        MINION,
-    ]
+    image = _made(IMAGES[request.param])
+    salt = _made(f"salt-venv 3008 --for {image}")  # the image lacks the Python of these tests
+    bound = [f"--bind-ro={each}" for each in (salt, FORMULA, plugins)]
+    command = [LAB / "inside-image", image, *bound, "--", f"{salt}/bin/python", "-c", MINION]
     with subprocess.Popen(
         command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
     ) as minion:

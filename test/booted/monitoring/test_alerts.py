@@ -2,10 +2,10 @@
 
 import json
 import subprocess
-import sys
 import threading
 
 import pytest
+from cmhalab.minions import WARM
 from cmhalab.settings import CHECKOUT_ON_MASTER
 from guide import wait_for
 from labs import CMS, HERE, HOSTS
@@ -31,7 +31,7 @@ class Bus:
     def __init__(self, lab):
         program = (f"{CHECKOUT_ON_MASTER}/test/lab/listen.py", "cmha/lab/")
         self._process = subprocess.Popen(
-            [str(HERE / "on"), "master", sys.executable, *program],
+            [str(HERE / "on"), "master", WARM, *program],
             env=lab.environment,
             stdout=subprocess.PIPE,
             text=True,
