@@ -185,6 +185,14 @@ def test_a_start_of_pacemakers_that_joins_a_persons_is_allowed(standby):
     assert standby.ask() == ALLOWS
 
 
+@pytest.mark.parametrize(("stop", "answer"), [("17", ALLOWS), ("16", REFUSES)])
+def test_a_start_of_this_pauses_resume_that_joins_a_persons_is_allowed(pair, stop, answer):
+    stopped = {**PAUSE, "cmha_pause": f"{PAUSE['cmha_pause']}&stop=17"}
+    host, _ = pair(cib("stopped", "stopped", **stopped))
+    host.play("logger", f"touch {host.notes}/resume.{stop}")
+    assert host.ask() == answer
+
+
 def test_no_start_undoes_a_stop_that_the_cib_does_not_show(pair):
     active, _ = pair(cib("started", "stopped"))
     active.executes("agent", "stop", **OWN)

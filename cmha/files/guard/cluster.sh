@@ -126,7 +126,7 @@ do_roles_run() { # an agent that finds its roles starts no second ones
 find_asker() {
     if { is_pacemakers_start || may_be_pacemakers_start; } && ! is_typed_after_stop; then
         asker=pacemaker
-    elif [ -n "$(find "$NOTES/resume.$(field stop "$pause")" -mmin -10 2>/dev/null)" ] && is_in_maintenance; then
+    elif is_start_of_resume; then
         asker=resume
     elif is_installing; then
         asker=package
@@ -142,6 +142,10 @@ is_pacemakers_start() {
         *start*) ;;
         *) [ -n "$(find "$PACEMAKERS_DROP_IN" -mmin -0.25 2>/dev/null)" ] ;;
     esac
+}
+
+is_start_of_resume() {
+    [ -n "$(find "$NOTES/resume.$(field stop "$pause")" -mmin -10 2>/dev/null)" ] && is_in_maintenance
 }
 
 is_typed_after_stop() { # while a start of Pacemaker's that the stop has overtaken is still ending
