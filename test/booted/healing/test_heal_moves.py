@@ -43,6 +43,9 @@ def test_a_store_that_turns_read_only_and_then_a_fault_of_the_other_host(lab):
 def test_an_agent_that_hangs_is_restarted_and_its_roles_go_on(lab):
     here, _ = begin(lab, "mgmt")
     began = time.monotonic()
+    # The agent that hangs counts only with a heartbeat
+    is_its_beat = f'$1 > {began} && $3 == "{AGENT}"'
+    wait_for(lab, here, f"awk '{is_its_beat}' /mnt/cm-shared/activity.log | grep -q .")
     with during(lab, faults.HUNG_AGENT, here):
         wait_for(lab, here, "curl -s -m 1 -o /dev/null http://mgmt.example.com:9000/")
     services = [each.service for each in lab.active(began) if each.host in MGMT]
