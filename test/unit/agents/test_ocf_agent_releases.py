@@ -110,7 +110,7 @@ def test_the_ordinary_supervisor_is_none_for_the_agent(host):
 def test_the_supervisor_of_6_is_stopped_beside_that_of_7(host):
     host.install("stop_supervisord")
     host.set("units/supervisord", host.clouderas / "bin/supervisord")
-    assert host.run("start").calls[0] == "start cloudera-scm-supervisord"
+    assert host.run("start").calls[0] == f"start cloudera-scm-supervisord {SERVICE}"
     assert {"stop supervisord", "stop cloudera-scm-supervisord"} <= set(stop(host))
 
 

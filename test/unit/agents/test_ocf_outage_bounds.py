@@ -256,7 +256,11 @@ def test_trace_ra_writes_each_command_to_a_file_and_changes_no_answer(pair_of, r
     assert host.call("monitor", OCF_RESKEY_trace_ra="0") == 0
     (trace,) = (host.folder / "var/lib/heartbeat/trace_ra" / role).iterdir()
     assert trace.name.startswith("service.start.")
-    assert f"systemctl start cloudera-scm-{role}" in trace.read_text()
+    units = {
+        "server": "cloudera-scm-server",
+        "agent": "cloudera-scm-supervisord cloudera-scm-agent",
+    }
+    assert f"systemctl start {units[role]}" in trace.read_text()
     own = host.folder / "trace"
     assert host.call("stop", OCF_RESKEY_trace_ra="true", OCF_RESKEY_trace_file=own) == 0
     assert ("systemctl stop" in own.read_text(), own.stat().st_mode & 0o777) == (True, 0o600)
