@@ -95,6 +95,8 @@ def test_a_server_whose_port_for_the_agents_is_closed(lab):
 
 def test_a_server_that_dies_after_each_start_fails_over(lab):
     here, began = active_node(lab), time.monotonic()
+    # The monitor that has just been set up again would meet the first death, and Pacemaker may move for that
+    at_rest(lab, here)
     with settings(lab, [here], "START_DELAY=60", "DIES_AFTER=5"):
         kill(lab, here)
         served(lab, peer(here), 180)
