@@ -3,8 +3,10 @@ watchdog, which test/booted/smoke/test_short.py has. The tests tell one story, i
 
 import os
 import re
+import stat
 
 import pytest
+from cmhalab import orders
 from cmhalab.fencing import without_guide
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from cmhalab.shared_disk import SharedDisk
@@ -47,6 +49,12 @@ def refused(lab, said, step=None):
     assert has_facts(done.printed, said)
     assert done.failed == [step] if step else not done.restarted
     assert "fence-cms1" not in lab.cib("cms1")
+
+
+def plug_in(lab, host, name, loop_device=None):
+    """Gives a host a file for the lab's disk, or for another loop device. No host may make one itself."""
+    root = f"/proc/{orders.leader(lab.touched(), host)}/root"
+    os.mknod(root + name, stat.S_IFBLK | 0o660, os.stat(loop_device or root + DISK).st_rdev)
 
 
 def restart_on(lab, host):
@@ -167,7 +175,7 @@ def test_no_cluster_counts_on_a_disk_that_sbd_watches_no_more(lab):
     """SBD gets another disk, and its devices fail the proof. The lab's one disk gets a second file."""
     other = "/dev/other-disk"
     for host in CMS:
-        lab.on(host, "cp", "--archive", DISK, other)
+        plug_in(lab, host, other)
     site = lab.on("master", "cat", SITE).replace(DISK, other)
     lab.write_pillar(
         site.replace("fencing: {", "fencing: {params: {pcmk_reboot_timeout: 8s}, "), CMS
@@ -221,7 +229,7 @@ def test_and_when_the_running_sbd_reads_another_disk_than_its_settings_name(lab)
 def test_a_pair_that_was_stopped_counts_on_no_old_disk_either(lab):
     third = "/dev/third-disk"
     for host in CMS:
-        lab.on(host, "cp", "--archive", DISK, third)
+        plug_in(lab, host, third)
         lab.on(host, "systemctl", "stop", "pacemaker", "corosync")
     site = re.sub(r"SBD_DEVICE: [^,]+", f"SBD_DEVICE: {third}", lab.on("master", "cat", SITE))
     lab.write_pillar(
@@ -240,9 +248,8 @@ def test_two_disks_of_one_name_are_seen(lab, tmp_path):
     """The second host has got a copy of the disk, with another id. Each host alone sees nothing wrong."""
     disk = re.search(r"SBD_DEVICE: ([^,]+)", lab.on("master", "cat", SITE))[1]
     other = SharedDisk(tmp_path / "disk")
-    number = os.stat(other.device).st_rdev
     lab.on("cms2", "mv", disk, "/dev/the-shared-one")
-    lab.on("cms2", "mknod", disk, "b", str(os.major(number)), str(os.minor(number)))
+    plug_in(lab, "cms2", disk, other.device)
     lab.on("cms2", "dd", "if=/dev/the-shared-one", f"of={disk}", "bs=1M", "count=1", "conv=fsync")
     lab.on("cms2", "sh", "-c", f"printf another | dd of={disk} bs=1 seek=40 conv=notrunc,fsync")
     assert any(has_facts(line, f"{disk} … same disk … SBD_DEVICE") for line in faults(lab))
