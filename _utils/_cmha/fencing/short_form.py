@@ -6,6 +6,7 @@ Pure functions. Sources: ``pacemaker-fenced(7)``, Pacemaker Explained, "Fencing"
 
 from _cmha.corosync import quorum_device
 from _cmha.fencing import conflicts as cmha_fence_refusals
+from _cmha.fencing import ipmitool
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import values as cib_values
@@ -70,6 +71,7 @@ def layer(settings, nodes, foreign, path):
                     "params": {
                         "pcmk_host_list": node,
                         **_host_argument(devices[node]),
+                        **_own_timeouts(fence_agents.in_full(agent), devices[node]),
                         **cmha_fence_passwords.without(name, agent, devices[node]),
                     },
                     "meta": dict(_META),
@@ -230,3 +232,12 @@ def _host_argument(params):
     if "pcmk_host_argument" in params or len(said) != 1:
         return {}
     return {"pcmk_host_argument": said[0]}
+
+
+def _own_timeouts(agent: str, params: dict) -> dict:
+    """Under Pacemaker an agent waits without end for the host to power on again, which one with a hardware
+    fault never does. Its fencing would time out although it is off. Agents of other kinds keep that default,
+    since their own limits for a login are too short."""
+    asks_bmc = ipmitool.is_called_by(agent) or agent == "stonith:fence_redfish"
+    is_said = "disable_timeout" in (name.replace("-", "_") for name in params)
+    return {"disable_timeout": "false"} if asks_bmc and not is_said else {}

@@ -13,7 +13,8 @@ from _cmha.pacemaker import vocabulary as pacemaker_table
 # What the agents' own shells, or Pacemaker's fencer, know of every agent
 _COMMON = {
     "ocf": {"trace_ra", "trace_file", "trace_dir"},
-    "stonith": {"priority", "provides", "stonith_timeout"},
+    # an agent from before fence-agents 4.7 ignores disable_timeout
+    "stonith": {"priority", "provides", "stonith_timeout", "disable_timeout"},
 }
 _COMMON_OF_FENCING = "pcmk_"
 # What the fencer gives a fence agent itself

@@ -14,6 +14,12 @@ from fenced_pair import OFTEN, boots, fenced_pair, never_twice, wait_until_fence
 from guide import wait_for
 from labs import CMS
 
+IPMITOOL = "/usr/bin/ipmitool"
+NO_POWER_ON = f"""cp {IPMITOOL} /root
+printf '%s\\n' '#!/bin/sh' 'case $* in *"power on"*) ;; *) exec /root/ipmitool "$@" ;; esac' >/root/deaf
+chmod +x /root/deaf
+mv /root/deaf {IPMITOOL}"""
+
 
 @pytest.fixture(scope="module")
 def lab(ready):
@@ -120,6 +126,19 @@ def test_a_crashed_host_is_fenced_before_the_service_starts_elsewhere(lab):
     served(lab, peer(victim))
     said = lab.on(peer(victim), "stonith_admin", "--history", victim)
     assert "reboot" in said
+    never_twice(lab)
+    back(lab, victim)
+
+
+def test_a_host_that_stays_off_when_it_is_switched_on_counts_as_fenced(lab):
+    """As with a dead mainboard, whose BMC still answers. The lab's BMC never hears the order."""
+    victim = active_node(lab)
+    survivor, before = peer(victim), boots(lab, victim)
+    lab.on(survivor, "sh", "-ec", NO_POWER_ON)
+    lab.run("crash", victim)
+    served(lab, survivor)
+    assert boots(lab, victim) == before
+    lab.on(survivor, "mv", "/root/ipmitool", IPMITOOL)
     never_twice(lab)
     back(lab, victim)
 

@@ -42,6 +42,7 @@ def test_each_node_has_a_device_that_runs_elsewhere(declared):
     assert device["agent"] == "stonith:fence_ipmilan"
     assert device["params"] == {
         "pcmk_host_list": "cms2",
+        "disable_timeout": "false",
         "lanplus": "true",
         "ip": "198.51.100.112",
         "ipmitool_path": "/etc/cmha/fencing/fence-cms2",
@@ -67,6 +68,23 @@ def test_a_cut_network_ends_with_one_node(declared, common, second, delays):
         primitives[f"fence-{host}"]["params"].get("pcmk_delay_base") for host in ("cms1", "cms2")
     ]
     assert found == delays
+
+
+@pytest.mark.parametrize(
+    ("agent", "own", "told"),
+    [
+        ("fence_ipmilan", {}, {"disable_timeout": "false"}),
+        ("stonith:fence_ilo5", {}, {"disable_timeout": "false"}),
+        ("fence_redfish", {}, {"disable_timeout": "false"}),
+        ("fence_ipmilan", {"disable_timeout": "true"}, {"disable_timeout": "true"}),
+        ("fence_ipmilan", {"disable-timeout": "true"}, {"disable-timeout": "true"}),
+        ("fence_vmware_rest", {}, {}),
+    ],
+)
+def test_a_bmcs_agent_stops_waiting_for_a_host_that_stays_off(declared, agent, own, told):
+    primitives = declared({**IPMI, "agent": agent, "params": own})["primitives"]
+    params = primitives["fence-cms2"]["params"]
+    assert {name: value for name, value in params.items() if "disable" in name} == told
 
 
 def test_the_delays_hold_nothing_secret(fencing, cms):

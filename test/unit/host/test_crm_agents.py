@@ -75,6 +75,7 @@ def faults(pure):
         ({**WHOLE, "cidr": "30s", "ssl": None}, IP, []),
         ({**WHOLE, "trace_ra": "1"}, IP, []),
         ({**WHOLE, "trace_ra": "1"}, FENCE, [("trace_ra", f"{FENCE} has no such parameter")]),
+        ({**WHOLE, "disable_timeout": "false"}, FENCE, []),
         ({**WHOLE, "pcmk_host_list": "a"}, FENCE, []),
         ({**WHOLE, "pcmk_host_list": "a"}, IP, [("pcmk_host_list", f"{IP} has no such parameter")]),
     ],
