@@ -126,6 +126,8 @@ def _take_nearest(
 ) -> list[Happening]:
     first, last = action.time - SKEW_SECONDS, (action.ended or action.time) + SKEW_SECONDS
     near = [each for each in left if first <= each.time <= last and _signature(each) == expected]
+    if (action.kind, expected[0]) == ("recover", "fenced"):  # only a host that is out already
+        near = [each for each in near if not each.absence or each.absence.lost is None]
     if not near:
         return []
     nearest = min(near, key=lambda each: abs(each.time - action.time))

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from _cmha.reports import absences, deaths, gaps, holds, planned_work, records
 from _cmha.reports.absences import SAME_TIME_SECONDS, Absence
 from _cmha.reports.gaps import MOVE_SECONDS, Gap
-from _cmha.reports.planned_work import Standstill
+from _cmha.reports.planned_work import Pause, Standstill
 from _cmha.reports.records import Action, Alert
 from _cmha.util import ages
 
@@ -61,7 +61,7 @@ def find(alerts: Sequence[Alert], actions: Sequence[Action], has_roles: bool) ->
     backs = [each for each in alerts if each.kind == "back"]
     between = gaps.find(alerts, standstills, pauses)
     for before, gap in zip([Gap(), *between], between):
-        both = list(_duplicates(before, gap, everyone))
+        both = list(_duplicates(before, gap, everyone, pauses))
         stop = _stop_elsewhere(gap)  # Pacemaker stops both, and starts one
         is_recovery = bool(both and stop and gap.since and gap.since - stop < MOVE_SECONDS)
         served = _served(gap, backs, has_roles)
@@ -172,7 +172,9 @@ def _may_second_have_served(gap: Gap) -> bool:
     return bool(last and ("over: " not in last.text or last.time > gap.until - SAME_TIME_SECONDS))
 
 
-def _duplicates(before: Gap, gap: Gap, everyone: list[Absence]) -> Iterator[Happening]:
+def _duplicates(
+    before: Gap, gap: Gap, everyone: list[Absence], pauses: Sequence[Pause]
+) -> Iterator[Happening]:
     """The service on both hosts: by the standby's watch, after a host was taken for dead, or by a probe."""
     seen = [each for each in gap.elsewhere if each.kind == "second" and "over: " not in each.text]
     lost, stop = _absence_in(before, everyone), _stop_elsewhere(gap)
@@ -190,7 +192,8 @@ def _duplicates(before: Gap, gap: Gap, everyone: list[Absence]) -> Iterator[Happ
     probes = [each for each in gap.elsewhere if stop and each.is_found_running]
     for each in seen or ([] if gap.failures else probes[:1]):
         start = f"was started on {each.node} outside Pacemaker"
-        is_on_both = _has_run_until(gap, everyone, each.time)
+        is_monitored = not any(pause.covers(each.time) for pause in pauses)
+        is_on_both = is_monitored and _has_run_until(gap, everyone, each.time)
         cause = f"{_ON_BOTH}: it {start}" if is_on_both else f"the service {start}"
         yield Happening(each.time, "duplicate", cause, False, node=each.node)
 

@@ -31,13 +31,17 @@ class Past:
         self._pair, self.moments = pair, []
         self.fenced, self.declared, self.struck = set(), set(), set()
         self.has_run_twice = self.had_no_cluster = self.has_failed = False
+        self.has_run_past_pacemaker = False
         # When a host crashed whose service Pacemaker managed, if it or its peer was there to tell of that
         self.crashes, self._crashed = [], None
 
     def watch(self):
         pair = self._pair
-        self.moments.append(Moment(pair.site.now, pair.is_served, self._is_excused))
+        # by the limits of docs/history.md, a host that was taken out tells nothing of a start by hand
+        telling = (it for it in pair.hosts if it.is_member or not (it.has_left or it.patch))
+        self.moments.append(Moment(pair.site.now, any(map(pair.serves, telling)), self._is_excused))
         self.has_run_twice |= len(pair.running) > 1
+        self.has_run_past_pacemaker |= bool(pair.where and pair.peer(pair.where) in pair.running)
         if self._crashed and (self._crashed.is_on or pair.peer(self._crashed).is_member):
             self.crashes.append(pair.site.now)
         self._crashed = None
@@ -128,7 +132,8 @@ def _judge(entry, pair):
         "one host stayed in its cluster": "both hosts were down" in cause
         and not past.had_no_cluster,
         "there was no fault": entry.get("is_fault")
-        and not (past.struck or past.has_failed or past.has_run_twice),
+        and not (past.struck or past.has_failed or past.has_run_twice)
+        and not (entry["kind"] == "duplicate" and past.has_run_past_pacemaker),
         "a person had paused the pair, or stopped its service": entry["kind"] == "failover"
         and past.was_excused(began),
         f"no outage lasted {least} s": least

@@ -157,6 +157,29 @@ def test_a_service_that_is_started_beside_a_lost_host_is_not_known_to_run_twice(
     ]
 
 
+def test_nor_is_one_that_is_started_on_the_standby_in_a_pause():
+    """No monitor runs, so the first one may have been stopped."""
+    found = told([], [second(130, "cms2")], [action("pause", 100)])
+    assert found[-1]["cause"] == "the service was started on cms2 outside Pacemaker"
+
+
+def test_a_crash_keeps_its_entry_if_only_recover_has_the_host_fenced():
+    """As in a maintenance mode that was left on."""
+    cms2 = [lost(100, "cms1"), fenced(175, "cms1"), start(180, "cms2")]
+    found = told([], cms2, [action("recover", 110, node="cms1", fences=True)])
+    assert short(list_faults(found), "kind cause") == [("failover", "cms1 was lost and fenced")]
+
+
+@pytest.mark.parametrize(
+    ("fencing", "causes"),
+    [(110, ["cms2 was lost and fenced"]), (300, ["cms2 left its cluster", "cms2 was fenced"])],
+)
+def test_a_fencing_after_a_boot_is_no_part_of_a_leave_just_before_the_crash(fencing, causes):
+    cms1 = [down(95, "cms1"), lost(100, "cms2"), fenced(fencing, "cms2"), start(305, "cms1")]
+    found = told(cms1, pair=DEVICES)
+    assert [each["cause"] for each in found if each["node"] == "cms2"] == causes
+
+
 def test_a_fencing_that_failed_long_ago_is_no_part_of_a_crash():
     blocked = [operation(100, "cms1", "stop", rc=1), stop(300, "cms1"), start(305, "cms1")]
     cms2 = [fenced(110, "cms1", rc=1), lost(9000, "cms1"), fenced(9002, "cms1")]
