@@ -1,7 +1,7 @@
 """What somebody changes of fence devices, or on the host of a quorum device, is seen and mended."""
 
 import pytest
-from cmhalab import fencing, settings
+from cmhalab import fencing
 from day_two import (
     WITH_DEVICE,
     WITHOUT_DEVICE,
@@ -53,8 +53,9 @@ def lab(ready):
 
 def test_fence_devices(lab):
     site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    orchestrated(lab)  # a host without Corosync has fewer states
     without = states_of(lab, "cms")
-    lab.write_pillar(fencing.declared(settings.from_environment(lab.environment), site), CMS)
+    lab.write_pillar(fencing.for_a_busy_machine(lab.touched(), site), CMS)
     orchestrated(lab)
     new = {name: each for name, each in states_of(lab, "cms").items() if name not in without}
     looks = {*LOOKS, *MORE_LOOKS, *FENCED_LOOKS}

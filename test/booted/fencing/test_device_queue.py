@@ -82,10 +82,11 @@ def test_a_device_that_is_slow_to_stop_gets_no_healthy_host_fenced(lab):
     lab.on(active, "crm_resource", "--restart", "--resource", device)
     at_rest(lab, active)
     with dead_bmcs(lab, standby):
-        for _ in range(3):
+        for _ in range(4):
             lab.on(active, "systemd-run", "stonith_admin", "--query", device, "--timeout=60")
-        # the agent needs half a minute for each failure
-        wait_for(lab, active, "[ $(journalctl -b -t fence_ipmilan | grep -c Failed) -ge 3 ]", 180)
+        # the agent needs 20 s for each failure, and each query has two
+        failures = "journalctl -b -t fence_ipmilan | grep -c 'timed out'"
+        wait_for(lab, active, f"[ $({failures}) -ge 4 ]", 180)
         began = time.monotonic()
         lab.on(active, "crm_resource", "--fail", "--resource", device, "--node", active)
         outcome = f"{device}.*(Stopped|Starting)|UNCLEAN|OFFLINE"
