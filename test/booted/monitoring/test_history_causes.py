@@ -95,16 +95,6 @@ def test_a_crash_after_a_restart_is_a_failover_that_lasts_until_the_roles_are_ba
     assert ROLES_DELAY <= new[1]["away_seconds"] <= outage
 
 
-def test_an_agent_that_somebody_starts_on_the_standby(lab):
-    with new_entries(lab) as (_, there, new):
-        with past_the_guard(lab, there):
-            lab.on(there, "systemctl", "start", AGENT)
-        wait_for_last_alert(lab, there, '"second"')
-        lab.on(there, AGENT_FILE, "stop")
-        wait_for_last_alert(lab, there, "over: ")
-    assert [(each["kind"], each["node"]) for each in new] == [("duplicate", there)]
-
-
 @pytest.fixture
 def no_healing(lab):
     """Nothing tries a failed start again."""
@@ -126,3 +116,14 @@ def test_a_takeover_that_fails_until_the_old_host_is_back(lab, no_healing):
     assert short(new) == [("failover", here, there, False), ("rejoin", None, None, True)]
     assert new[0]["cause"].startswith(f"{here} was lost; start of {AGENT} failed on {there}")
     assert new[0]["away_seconds"] > outage
+
+
+def test_an_agent_that_somebody_starts_on_the_standby(lab):
+    """The last one: an outage that ends within a minute of a second service has no length."""
+    with new_entries(lab) as (_, there, new):
+        with past_the_guard(lab, there):
+            lab.on(there, "systemctl", "start", AGENT)
+        wait_for_last_alert(lab, there, '"second"')
+        lab.on(there, AGENT_FILE, "stop")
+        wait_for_last_alert(lab, there, "over: ")
+    assert [(each["kind"], each["node"]) for each in new] == [("duplicate", there)]
