@@ -24,6 +24,8 @@ from played.excuses import Demand
 from played.protection import Protection
 from played.world import Flaw
 
+from _cmha.reports import known_pause
+
 _TWICE = "1: the service runs on both hosts"
 
 
@@ -83,6 +85,8 @@ class _Judge:
         self._make_faults(mishaps.Counter() if command else self.counter)
         if command == "recover":
             self._recover_with_mishap()
+        if command == "pause and resume":
+            self._repeat_unheard_resume()
         first = self._recover_twice()
         self.broken += [f"6: {line}" for line in record.list_falsehoods(played)]
         places = dict(zip(pair.hosts, ("active", "standby")))
@@ -117,6 +121,14 @@ class _Judge:
             error = self.played.type(command)
         assert self.case.mishap.call or not error, error
         self.pair.events.clear()
+
+    def _repeat_unheard_resume(self):
+        """Its job was done after Ctrl-C, and no cluster is left to tell the master that the pause is over."""
+        played, pair = self.played, self.pair
+        is_remembered = known_pause.load(played.opts, played.name, pair.name)
+        if is_remembered and not pair.is_paused and not pair.members:
+            assert "cmha.resume" in played.recover(confirm=False).told
+            assert not played.resume()["error"]
 
     def _recover_with_mishap(self):
         """It may fail, but does no harm, and claims no success."""
