@@ -556,7 +556,8 @@ def _unblock(pair: Situation) -> Decision:
     node = _blocked_nodes(pair)[0]
     if node.must_be_ended and node.fencing is gate.Fencing.WORKS and pair.members:
         return _wait(pair)
-    if any(each.has_remains for each in pair.nodes) or not node.suits_database:
+    may_have_remains = node.is_silent or any(each.has_remains for each in pair.nodes)
+    if may_have_remains or not node.suits_database:
         return Decision()
     resources = sorted({each.resource for each in node.failures if each.task == "stop"})
     line = f"clean up the failed stop on {node.name}: no process of {pair.service.resource} is left there"

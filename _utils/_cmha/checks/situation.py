@@ -112,8 +112,8 @@ class Node(gate.Node):
     """
     state
         As in status.
-    may_be_off
-        Its minion is silent, and no cluster sees it online.
+    is_silent, may_be_off
+        Its minion is silent; and no cluster sees it online either.
     is_listed_active
         Pacemaker believes that the service is there, or is starting or stopping it there.
     has_remains
@@ -136,6 +136,7 @@ class Node(gate.Node):
 
     host: str = ""
     state: str = "silent"
+    is_silent: bool = False
     may_be_off: bool = False
     is_listed_active: bool = False
     runs_service: bool = False
@@ -294,6 +295,7 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
         carries_master=host == known.master_host,
         host=host,
         state=report["nodes"].get(name, "silent"),
+        is_silent=bool(silence),
         may_be_off=silence in _MAY_BE_OFF,
         is_listed_active=name in state.listed
         or _has_finding(report, "service-in-transition", host),

@@ -147,6 +147,7 @@ CASES = {
     "a stop and its fencing have failed": (down({**BLOCKED, "failures": (STOP, DEVICE)}, ONLINE), State.STOP_FAILED, "cleanup a"),
     "a stop has failed without fencing": (down({**ONLINE, "failures": (STOP,)}, ONLINE), State.STOP_FAILED, "cleanup a"),
     "something is left of a failed stop": (down({**BLOCKED, "has_remains": True}, ONLINE), State.STOP_FAILED, ""),
+    "a stop has failed on a host whose minion is silent": (down({**BLOCKED, "is_silent": True}, ONLINE), State.STOP_FAILED, ""),
     "a stop has failed on another server": (down({**BLOCKED, "suits_database": False}, ONLINE), State.STOP_FAILED, ""),
     "the host of a failed stop is being fenced": (down({**BLOCKED, "fencing": Fencing.WORKS}, ONLINE), State.STOP_FAILED, "wait b"),
     "nobody is left to fence that host": (down({**BLOCKED, "fencing": Fencing.WORKS}, SILENT), State.STOP_FAILED, "cleanup a"),
