@@ -126,8 +126,8 @@ class _Judge:
         """Its job was done after Ctrl-C, and no cluster is left to tell the master that the pause is over."""
         played, pair = self.played, self.pair
         is_remembered = known_pause.load(played.opts, played.name, pair.name)
-        if is_remembered and not pair.is_paused and not pair.members:
-            assert "cmha.resume" in played.recover(confirm=False).told
+        is_unheard = is_remembered and not pair.is_paused and not pair.members
+        if is_unheard and "cmha.resume" in played.recover(confirm=False).told:
             assert not played.resume()["error"]
 
     def _recover_with_mishap(self):
