@@ -127,7 +127,9 @@ class _Judge:
         played, pair = self.played, self.pair
         is_remembered = known_pause.load(played.opts, played.name, pair.name)
         is_unheard = is_remembered and not pair.is_paused and not pair.members
-        if is_unheard and "cmha.resume" in played.recover(confirm=False).told:
+        # resume is refused beside a silent host, whose cluster may be paused
+        if is_unheard and all(each.answers_salt for each in pair.hosts):
+            assert "cmha.resume" in played.recover(confirm=False).told
             assert not played.resume()["error"]
 
     def _recover_with_mishap(self):
