@@ -197,7 +197,17 @@ def test_corosyncs_log_is_rotated_once(lab):
     lab.on("cms1", "sh", "-ec", f"cd /var/log/cluster; {rotate}")
 
 
-def test_a_ruleset_that_lets_only_the_token_in(lab):
+@pytest.fixture
+def udpu(lab):
+    """knet sends everything from the port on which it listens, so each packet passes as an answer."""
+    guides = cms_alone("corosync: {totem: {secauth: 'off', transport: udpu}}")
+    with pillar(lab, "cluster_name: cmf", guides):
+        assert orchestrate(lab).code == 0
+        yield
+    assert orchestrate(lab).code == 0
+
+
+def test_a_ruleset_that_lets_only_the_token_in(lab, udpu):
     own = "-A INPUT -s 192.0.2.0/24 -p udp --dport 5405 -j ACCEPT\n"
     lab.run("on", "cms1", "iptables-restore", stdin=STATEFUL.format(own))
     it_is_good(lab)
