@@ -82,6 +82,7 @@ class Unit:
             return
         self.journal.append((self.now, "holdoff time over, scheduling restart."))
         self.journal.append((self.now, "Stopping Cloudera..."))  # as systemd 219 may
+        self.journal.append((self.now, "Started Cloudera."))
         self.restarts += 1
         self._begin_process()
 

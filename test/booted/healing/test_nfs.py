@@ -13,10 +13,14 @@ from played_host import agent_template
 
 from _cmha.cloudera import lacks, roles
 
-pytestmark = [pytest.mark.lab, pytest.mark.parametrize("version", ["3", "4.2"])]
+pytestmark = [
+    pytest.mark.lab,
+    pytest.mark.parametrize("version", ["3", "4.2"]),
+    pytest.mark.timeout(3900),  # beside other labs, the guest takes most of an hour
+]
 
 # With icount, the guest's clock counts its instructions, so a busy machine uses up no time limit of an agent
-QEMU = """timeout 2000 qemu-system-x86_64 -accel tcg -icount shift=0 -m 1024 -nographic -nic none -no-reboot
+QEMU = """timeout 3500 qemu-system-x86_64 -accel tcg -icount shift=0 -m 1024 -nographic -nic none -no-reboot
     -snapshot -kernel /vmlinuz -initrd /initrd.img -drive file=/disk.img,format=raw,if=virtio
     -drive file=/files.tar,format=raw,if=virtio -append""".split()
 KERNEL = "root=/dev/vda rw console=ttyS0 loglevel=1 panic=-1 mitigations=off init=/start"
