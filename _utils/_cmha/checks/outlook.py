@@ -141,7 +141,7 @@ def _lead(report, node):
     if each["why"]:
         return f"{starts}, but "
     takes = start_times.expected(report, each["takes_over"])
-    return f"{starts}, in {takes}" if takes else starts
+    return f"{starts} (a start takes {takes})" if takes else starts
 
 
 def lost(report):

@@ -39,7 +39,7 @@ def standby_of(lab, pair="cms"):
     (here,) = report["service"]["nodes"]
     lead = f"if {here} dies, {report['service']['resource']} starts on {peer(here)}"
     if takes := start_times.expected(report, peer(here)):
-        lead += f", in {takes}"
+        lead += f" (a start takes {takes})"
     return report["outlook"][0].removeprefix(lead), report["served"][peer(here)]["changed"]
 
 
