@@ -37,10 +37,12 @@ def test_it():
 def test_the_logs_are_kept_and_the_report_says_where(ready, tmp_path, end, reason):
     (tmp_path / "test_it.py").write_text(TEST.format(end=end))
     (tmp_path / "conftest.py").symlink_to(FORMULA / "test/booted/conftest.py")
+    # The lab's commands inherit this, and another Python runs them
+    helpers = [each for each in sys.path if each.startswith(f"{FORMULA}/")]
     printed = subprocess.run(
         [sys.executable, "-m", "pytest", "--timeout=2000", "--show-capture=stdout"],
         cwd=tmp_path,
-        env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)},
+        env={**os.environ, "PYTHONPATH": os.pathsep.join(helpers)},
         capture_output=True,
         text=True,
         check=False,

@@ -2,13 +2,13 @@
 
 import os
 import shutil
-import signal
 import subprocess
 import time
 from pathlib import Path
 
 import clock
 import evidence
+import psutil
 import pytest
 from cmhalab import orders, settings, waiting
 from cmhalab.minions import WARM
@@ -331,11 +331,9 @@ def test_another_checkout_has_its_own_lab(small, tmp_path):
 
 
 def test_a_killed_keeper_takes_everything_along(small):
-    keeper = orders.keeper_pid(settings.from_environment(small.environment))
-    ended = os.pidfd_open(keeper)
-    os.kill(keeper, signal.SIGKILL)
-    assert orders.wait_for_end(ended, 30)
-    os.close(ended)
+    keeper = psutil.Process(orders.keeper_pid(settings.from_environment(small.environment)))
+    keeper.kill()
+    keeper.wait(30)
     assert processes() == []
     small.run("down")
     assert traces() == []
