@@ -4,12 +4,15 @@ These tests run unchanged with each release that README names. The minions run o
 cluster and no Cloudera Manager, so they only look.
 """
 
+import functools
 import json
 import shutil
 import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+import salt.utils.event
 from pillars import REMOVED, with_
 
 from _cmha.actions import key_sharing
@@ -145,6 +148,23 @@ def test_an_alert_becomes_an_event_and_leaves_the_spool(preflight, master, spool
     while any(spool.iterdir()):
         assert time.monotonic() < end, "the alert stays in the spool"
         time.sleep(0.1)
+
+
+def test_a_long_event_is_heard_that_came_with_another_and_is_the_last(master):
+    """As when both hosts of a pair answer at once, on a master that has nothing else to do."""
+    bus = functools.partial(
+        salt.utils.event.get_master_event, master.config, master.config["sock_dir"]
+    )
+    tags = ["answer/cms1", "answer/cms2"]
+    with bus() as ours, bus() as witness, bus(listen=False) as hosts:
+        for tag in tags:
+            hosts.fire_event({"return": "x" * 10_000}, tag)
+        assert witness.get_event(tag=tags[-1], wait=60)
+        heard, end = [], time.monotonic() + 10
+        while heard != tags:
+            assert time.monotonic() < end, f"heard only {heard}"
+            if event := salt_internals.next_event(SimpleNamespace(event=ours), "answer/", None):
+                heard.append(event["tag"])
 
 
 def test_a_host_seals_a_key_for_the_accepted_minion_keys(master, minions):

@@ -231,8 +231,18 @@ def replace_listening(
 
 def next_event(client: Any, tag: str, match_type: str | None) -> Any:
     """The client's next event with that tag, or ``None``."""
+    if salt.version.__saltstack_version__.major == 3007:
+        _take_buffered_event(client.event)
     # as Salt asks itself, so that a salt-master that stops or restarts meets nothing new
     return client.event.get_event(tag=tag, match_type=match_type, full=True, no_block=True)
+
+
+def _take_buffered_event(bus: Any) -> None:
+    """A read that doesn't block looks only at the socket. What Tornado has already read from there would
+    wait for the next event, which on a quiet master is the question who still works."""
+    stream = getattr(bus.subscriber, "_stream", None)
+    if stream is not None and stream._read_buffer_size and (event := bus.get_event_block()):
+        bus.pending_events.append(event)
 
 
 def ask_who_works(client: Any, *question: Any, **options: Any) -> Any:
