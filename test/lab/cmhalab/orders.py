@@ -83,19 +83,13 @@ def end_keeper(settings):
     if pid:
         ended = os.pidfd_open(pid)
         os.kill(pid, 9)
-        wait_for_end(ended)
+        select.select([ended], [], [])
         os.close(ended)
     waiting.wait_until(
         lambda: cgroups.remove(settings.name),
         DYING_TIME,
         lambda: f"processes of the lab {settings.name!r} don't end",
     )
-
-
-def wait_for_end(pidfd, timeout=None):
-    """Waits until a process ended; says whether it did."""
-    ended, _, _ = select.select([pidfd], [], [], timeout)
-    return bool(ended)
 
 
 def _exchange(settings, order, host, fd, **more):

@@ -28,7 +28,7 @@ def steps(report):
     return [each.kind for each in plan.steps]
 
 
-def test_status_says_how_long_a_failover_takes(judged_after):
+def test_status_says_how_long_a_start_takes(judged_after):
     report = judged_after(200, Habits(190))
     assert (report["health"], report["hosts"]["cms1"]["start_seconds"]) == ("good", 190)
     assert f"if cms1 dies, {SERVER} starts on cms2 (a start takes about 3 min)" in report["outlook"]
