@@ -15,6 +15,7 @@ from cosmic_ray import plugins
 from cosmic_ray.ast import ast_nodes, get_ast
 from cosmic_ray.mutating import mutate_code
 from cosmic_ray.operators.operator import Operator
+from parso.tree import NodeOrLeaf
 
 
 def check_examples(operator: Operator) -> None:
@@ -27,20 +28,31 @@ def check_examples(operator: Operator) -> None:
 
 def mutants(path: Path, operator: Operator) -> Iterator[dict[str, object]]:
     source = path.read_text(encoding="utf-8")
-    nodes = list(ast_nodes(get_ast(source)))
+    tree = get_ast(source)
+    nodes = list(ast_nodes(tree))
     for node in nodes:
         if node.type in ("error_node", "error_leaf"):  # its parser would pass over these lines
             sys.exit(f"mutants: Cosmic Ray can't parse {path}:{node.start_pos[0]}")
-    drops = [drop for node in nodes for drop in dropped_conditions.drops(node)]
-    for occurrence, drop in enumerate(drops):
-        mutated = mutate_code(source, operator, occurrence)
-        compile(mutated, str(path), "exec")  # any test would notice a syntax error
-        yield {
-            "line": drop.condition.start_pos[0],
-            "condition": " ".join(dropped_conditions.code(drop.condition).split()),
-            "how": drop.how,
-            "source": mutated,
-        }
+    for node in nodes:
+        for index, drop in enumerate(dropped_conditions.drops(node)):
+            mutated = code_with(tree, node, operator.mutate(node, index))
+            compile(mutated, str(path), "exec")  # any test would notice a syntax error
+            yield {
+                "line": drop.condition.start_pos[0],
+                "condition": " ".join(dropped_conditions.code(drop.condition).split()),
+                "how": drop.how,
+                "source": mutated,
+            }
+
+
+def code_with(tree: NodeOrLeaf, node: NodeOrLeaf, replacement: NodeOrLeaf) -> str:
+    """``mutate_code`` would parse and walk the whole file again for each mutant, which takes minutes."""
+    siblings = node.parent.children
+    place = siblings.index(node)
+    siblings[place] = replacement
+    code = tree.get_code()
+    siblings[place] = node
+    return code
 
 
 def main(path: str) -> None:
