@@ -81,6 +81,8 @@ class Journal:
         self._write(host, "hold", host, task=task, text=text if task == "stop" else "it has ended")
 
     def note_boot(self, host):
+        """A boot takes longer than the peer needs to miss the host."""
+        self.note_members()
         self._missed.pop(host, None)
         if host in self._served:
             self._lines[host].append(lines.line(self._served[host] + _MOMENT, "down", "_"))
