@@ -548,6 +548,8 @@ def _unsure(report, view, of_node):
 
 def _wrong_at_boot(pair, report, names, of_node):
     shall = cmha_site.at_boot(pair["start_on_boot"], bool(pair["device"]))
+    hosts = [host for host, does in report["at_boot"].items() if set(does) - set(shall)]
+    target = f"{'-L ' if len(hosts) > 1 else ''}{','.join(hosts)}"
     for host, name in names.items():
         if name not in of_node or of_node[name]["at_boot"] is None:
             continue
@@ -559,7 +561,7 @@ def _wrong_at_boot(pair, report, names, of_node):
                 "enabled-at-boot",
                 WARNING,
                 f"{' and '.join(wrong)} {verb} at boot",
-                f"salt {host} state.apply cmha disables the start at boot; if the warning returns, salt-run "
+                f"salt {target} state.apply cmha disables the start at boot; if the warning returns, salt-run "
                 "cmha.preflight names the Salt state that causes it",
             ).on(host)
         missing = [each for each in shall if each not in does]

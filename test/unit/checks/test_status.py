@@ -651,6 +651,12 @@ def test_drift_and_start_at_boot_are_told_by_host(judge, facts):
     assert (report["drift"], report["at_boot"]) == ({CMS2: ["x"]}, {CMS2: ["corosync"]})
 
 
+def test_one_command_ends_the_start_at_boot_on_both_hosts(judge, facts):
+    facts[CMS1]["at_boot"] = facts[CMS2]["at_boot"] = ["cm"]
+    advice = {each["advice"].partition(" disables")[0] for each in judge(facts)["findings"]}
+    assert advice == {f"salt -L {CMS1},{CMS2} state.apply cmha"}
+
+
 @pytest.mark.parametrize(
     ("setting", "does", "says"),
     [

@@ -53,6 +53,7 @@ class Walk:
         self._tried, self._has_backup, self._is_at_rest = set(), False, True
         # By host that is off for a while, the steps until it returns
         self._away = {}
+        self._upgraded = set()  # the hosts that have got their packages on purpose
 
     def go(self):
         self.ground.begin(self.story.active)
@@ -207,6 +208,7 @@ class Walk:
         elif work != BACK_UP or not self._has_backup:
             self.told.append(f"# {what}")
             self._has_backup |= work == BACK_UP
+            self._upgraded |= {host} if work.act == "install" else set()
             act()
 
     def _work_on_network(self, what):
@@ -290,6 +292,8 @@ class Walk:
         return next((each for each in self._list_new() if each.function not in but), None)
 
     def _list_advice(self):
+        if self._last and reading.find_doubted_host(self._screen) in self._upgraded:
+            return [Advice(f"{self._last.command} force=True")]
         truth, from_top = self.ground.look(), self.story.reads_from_top
         return reading.list_advice(self._screen, self._last, truth, from_top) if self._last else []
 

@@ -122,9 +122,10 @@ class PlayedGround:
         if command.startswith("salt-run state.orch"):
             only = re.search(r"pair: (\w+)", command)
             return self._orchestrate([it for it in self._pairs if not only or it.name == only[1]])
-        if found := re.fullmatch(r"salt (\S+) state.apply cmha", command):
+        if found := re.fullmatch(r"salt (?:-L )?(\S+) state.apply cmha", command):
             for host in (each for pair in self._pairs for each in pair.hosts):
-                host.is_enabled &= not (host.is_on and found[1] in ("'*'", host.name))
+                is_target = found[1] == "'*'" or host.name in found[1].split(",")
+                host.is_enabled &= not (host.is_on and is_target)
             return _DONE
         hosts, function = command.removeprefix("salt -L ").split()
         answers = [self._run_job(host, function, (), {}) for host in hosts.split(",")]

@@ -12,7 +12,7 @@ _ARGUMENT = rf"(?:\w+=\w+(?:[,-]\w+)*|(?:{_HOST}|cms|mgmt)\b)"
 _COMMAND = re.compile(
     rf"""salt-run\ cmha\.(?:recover|resume|rejoin|restart|failover|fence|patch|leave)\b(?:\ {_ARGUMENT})*
     | salt-run\ state\.orch\ cmha\.orchestrate(?:\ pillar='[^']*')?
-    | salt\ (?:{_HOST})\ state\.apply\ cmha
+    | salt\ (?:{_HOST}|-L\ [\w,]+)\ state\.apply\ cmha
     | systemctl\ start\ cloudera-scm-\w+
     | crm_resource\ --(?:cleanup|refresh|clear)\ --resource\ [\w-]+
     | crm_attribute\ -N\ \w+\ -n\ standby\ (?:-v\ on|-D)
@@ -71,10 +71,11 @@ def list_advice(screen, typed, truth, from_top):
     for line in _without_rollback(lines):
         for command in _COMMAND.finditer(line):
             before = line[: command.start()]
-            is_for_later = _COMMAND.search(before) and _THEN.search(before)
+            has_first = _COMMAND.search(before) or "salt-run cmha.pause" in before
+            is_for_later = has_first and _THEN.search(before)
             if "the service runs on the peer" in before:
                 is_for_later = not truth[pair_of(re.findall(_HOST, before)[-1])].serving
-            if "when Cloudera Manager Server runs again" in before:
+            if re.search("when Cloudera Manager Server runs again|see the pair cms", before):
                 is_for_later = not truth["cms"].serving
             if not is_for_later and _are_conditions_met(before, command[0], on):
                 host = _find_host(line, command, truth)
@@ -132,6 +133,12 @@ def find_advice_after(screen, words):
     return None
 
 
+def find_doubted_host(screen):
+    """That whose new version a resume can't tell from an accident, or ``None``."""
+    doubt = rf"\d on ({_HOST}), [^;]*nothing shows that this is intended.*add force=True"
+    return next((found[1] for line in screen.lines if (found := re.search(doubt, line))), None)
+
+
 def names_third_host(screen):
     return any(re.search(_DAMAGES[Damage.NO_VOTE], line) for line in screen.lines)
 
@@ -175,10 +182,9 @@ def _names(screen, host, words):
 
 def tells_move(screen, source, target):
     """In so many words; or by the start that has failed on the old host."""
-    if any(
-        re.search(f"(start failed|not run successfully) on (.*the same on )?{source}", it)
-        for it in screen.lines
-    ):
+    has_failed = f"(start failed|not run successfully) on (.*the same on )?{source}"
+    is_lost = f"{source}, where .* is lost.*starts the service on the peer"
+    if any(re.search(f"{has_failed}|{is_lost}", it) for it in screen.lines):
         return True
     lines = (line for line in screen.lines if source in line and target in line)
     return any(_MOVE.search(line) and not _ROW.match(line) for line in lines)
