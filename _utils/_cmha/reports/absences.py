@@ -29,8 +29,9 @@ class Absence:
         As in ``Alert``.
     is_settled
         A later fencing has its own reason: a command has taken the node out, or the peer has started anew.
-    is_peer_down
-        The peer's last sign of life before a boot is just older than the loss, which it has still told.
+    may_have_left
+        Just before the loss, the node has stopped the service, or its peer has given the last sign of life
+        before a boot. Only a fencing that follows at once shows a crash then.
     is_in_pause, is_in_order
         In a pause, a crash looks like a shutdown. ``is_in_order``: Pacemaker was stopped there first.
     """
@@ -46,7 +47,7 @@ class Absence:
     back: float | None = None
     lost_peer: float | None = None
     is_settled: bool = False
-    is_peer_down: bool = False
+    may_have_left: bool = False
     is_in_pause: bool = False
     is_in_order: bool = False
 
@@ -109,7 +110,7 @@ class Absence:
             return False
         if self.fenced is not None:
             return alert.time - self.fenced <= SAME_TIME_SECONDS
-        patience = SAME_TIME_SECONDS if self.is_peer_down else _FENCING_SECONDS
+        patience = SAME_TIME_SECONDS if self.may_have_left else _FENCING_SECONDS
         is_soon = alert.time - self.since <= patience
         return self.has_failed_fencing or (is_soon and not self.is_settled)
 
@@ -118,7 +119,7 @@ def find(alerts: Sequence[Alert], actions: Sequence[Action] = ()) -> list[Absenc
     """Of records in their order. A cut network is one absence, if no node or one was fenced."""
     found: list[Absence] = []
     unended: list[Absence] = []
-    last_signs: dict[str, float] = {}  # by node, since the two last met
+    last_signs: dict[str, float] = {}  # by node, that it may have left; since the two last met
     for alert in alerts:
         latest = next((each for each in reversed(unended) if each.node == alert.node), None)
         if (alert.kind, alert.text) == ("node", "member"):
@@ -130,18 +131,22 @@ def find(alerts: Sequence[Alert], actions: Sequence[Action] = ()) -> list[Absenc
             if not latest or not latest.takes(alert):
                 peer = alert.peer if alert.node == alert.teller else alert.teller
                 latest = Absence(alert.node, peer, alert.time, alert.protection)
-                last_sign = last_signs.get(peer, -math.inf)
-                latest.is_peer_down = alert.time - last_sign <= SAME_TIME_SECONDS
+                last_sign = last_signs.get(alert.node, -math.inf)
+                latest.may_have_left = alert.time - last_sign <= SAME_TIME_SECONDS
                 found.append(latest)
                 unended.append(latest)
             _note(latest, alert, actions)
         elif alert.kind == "down":
             if alert.node == alert.teller:
-                last_signs[alert.node] = alert.time
+                last_signs[alert.peer] = alert.time
             for each in unended:
                 each.is_settled |= each.peer == alert.teller
         elif latest and _has_stayed(latest, alert):
             unended.remove(latest)
+        elif alert.is_of_operation("stop") and alert.rc == 0 and not unended:
+            last_signs[alert.node] = alert.time
+        elif alert.is_of_operation("start"):
+            last_signs.pop(alert.node, None)
     echoes = set()
     for first, second in zip(found, found[1:]):
         if are_twins(first, second):

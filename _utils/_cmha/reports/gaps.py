@@ -76,6 +76,10 @@ def is_stop_of(standstill: Standstill, down: Alert, alerts: Sequence[Alert]) -> 
     """
     if down.teller != down.node or down.time >= standstill.until:
         return False
+    between = (each for each in alerts if down.time < each.time < standstill.began)
+    first = next((each for each in between if each.is_of_operation("start", "stop")), None)
+    if first and first.task == "start" and first.rc:  # the service had ended with its host
+        return False
     if down.time >= standstill.began - SAME_TIME_SECONDS:
         return True
     change = next((each for each in alerts if each.kind == "node" and each.time > down.time), None)

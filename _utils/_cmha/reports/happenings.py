@@ -379,5 +379,6 @@ def _has_served_through(gap: Gap, absence: Absence) -> bool:
 
 
 def _has_left_in_order(gap: Gap, absence: Absence) -> bool:
-    is_after_stop = gap.since is not None and gap.since <= absence.since
-    return is_after_stop and not (absence.is_unclean or absence.lost_peer or gap.failures)
+    is_after_stop = gap.has_stopped and gap.since is not None and gap.since <= absence.since
+    has_failed = any(it.node == absence.node and it.time <= absence.since for it in gap.failures)
+    return is_after_stop and not (absence.is_unclean or absence.lost_peer or has_failed)

@@ -59,7 +59,7 @@ def find_pauses(alerts: Sequence[Alert], actions: Sequence[Action]) -> list[Paus
         until = _find_resumption(pause, actions)
         if managed < until:
             tries = _list_resumes(pause, actions, managed + SKEW_SECONDS)
-            until = min(managed, tries[-1].latest_end) if tries else since
+            until = _date_end(tries[-1], alerts, managed) if tries else since
         pauses.append(Pause(since, until))
     return pauses
 
@@ -93,6 +93,13 @@ def _find_resumption(pause: Action, actions: Sequence[Action]) -> float:
     """A resume that has failed may have left the pair paused."""
     resumes = _list_resumes(pause, actions, math.inf)
     return min((each.latest_end for each in resumes if each.ok), default=math.inf)
+
+
+def _date_end(resume: Action, alerts: Sequence[Alert], managed: float) -> float:
+    """Of a pause. A resume ends it right after its probe, and may then verify the service for minutes."""
+    latest = min(managed, resume.latest_end)
+    probes = (each for each in alerts if each.is_found_running)
+    return max((each.time for each in probes if resume.time <= each.time < latest), default=latest)
 
 
 def _find_next_start(alerts: Sequence[Alert], since: float) -> float:

@@ -632,6 +632,8 @@ class Pair:
             host.maintenance, host.mark, host.epoch = whose, mark, host.epoch + 1
         if not whose:
             self.unclean |= self.left_unmanaged
+            for host in self.left_unmanaged:  # it has told of no stop, as after a crash
+                self.past.note_loss(host)
 
     def probe(self):
         """Outside a pause, the host of a stop by hand says that it has the service."""

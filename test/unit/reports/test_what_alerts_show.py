@@ -180,6 +180,44 @@ def test_a_fencing_after_a_boot_is_no_part_of_a_leave_just_before_the_crash(fenc
     assert [each["cause"] for each in found if each["node"] == "cms2"] == causes
 
 
+@pytest.mark.parametrize(
+    ("stopped", "fencing", "causes"),
+    [
+        (98, 300, ["cms1 left its cluster", "cms1 was fenced"]),
+        (98, 145, ["cms1 was lost and fenced"]),
+        (120, 300, ["cms1 was lost and fenced"]),
+    ],
+)
+def test_nor_is_a_late_fencing_part_of_a_shutdown(stopped, fencing, causes):
+    """A peer that has lost its quorum meanwhile starts anew, and fences whom it doesn't see."""
+    cms2 = [lost(100, "cms1"), fenced(fencing, "cms1"), start(305, "cms2")]
+    assert [each["cause"] for each in told([stop(stopped, "cms1")], cms2, pair=QUORUM)] == causes
+
+
+def test_a_stop_in_a_cut_is_no_shutdown_though_the_peers_clock_is_ahead():
+    cms2 = [lost(110, "cms1"), fenced(180, "cms1"), start(185, "cms2")]
+    found = told([lost(100, "cms2"), stop(105, "cms1")], cms2, pair=QUORUM)
+    assert [each["kind"] for each in found] == ["failover"]
+
+
+def test_a_crash_right_after_a_restart_is_no_shutdown():
+    cms2 = [lost(100, "cms1"), fenced(170, "cms1"), start(175, "cms2")]
+    found = told([stop(80, "cms1"), start(90, "cms1")], cms2, pair=QUORUM)
+    assert found[-1]["cause"] == "cms1 was lost and fenced"
+
+
+@pytest.mark.parametrize("failed", [99, 130])
+def test_a_host_has_left_in_order_though_the_start_fails_on_its_peer(failed):
+    (entry,) = told([stop(98, "cms1")], [lost(100, "cms1"), start(failed, "cms2", rc=1)])
+    assert (entry["cause"].split("; ")[1:], entry["is_fault"]) == (["cms1 left its cluster"], True)
+
+
+def test_a_host_whose_service_has_failed_has_not_left_in_order():
+    cms1 = [operation(97, "cms1", "monitor", **FAILED), stop(98, "cms1")]
+    (entry,) = told(cms1, [lost(100, "cms1"), start(110, "cms2")])
+    assert entry["cause"].endswith("; cms1 was lost")
+
+
 def test_a_fencing_that_failed_long_ago_is_no_part_of_a_crash():
     blocked = [operation(100, "cms1", "stop", rc=1), stop(300, "cms1"), start(305, "cms1")]
     cms2 = [fenced(110, "cms1", rc=1), lost(9000, "cms1"), fenced(9002, "cms1")]
@@ -240,6 +278,23 @@ def test_a_power_failure_right_after_a_first_start_is_an_outage():
     cms1 = [down(696, "cms1"), probe(700, "cms1")]
     found = told(cms1, [start(1000, "cms2")], [PAUSES["a stopping pause"], RESUME])
     assert short(list_faults(found)) == [("outage", "cms1", "cms2", 304)]
+
+
+@pytest.mark.parametrize(
+    ("crashed", "faults"), [(695, []), (720, [("failover", "cms1", "cms2", 8)])]
+)
+def test_a_pause_is_over_while_its_resume_verifies_the_service(crashed, faults):
+    """The probe is the last step of a resume before the pause ends."""
+    actions = [PAUSES["a stopping pause"], action("resume", 690, ended=760, ok=False)]
+    cms1 = [probe(700, "cms1")] if crashed > 700 else []
+    found = told(cms1, [lost(crashed, "cms1"), start(728, "cms2")], actions)
+    assert short(each for each in found if each.get("is_fault")) == faults
+
+
+def test_a_power_failure_keeps_its_entry_if_the_starts_fail_and_a_pause_follows():
+    cms1 = [down(255, "cms1"), member(280, "cms2"), start(290, "cms1", rc=1)]
+    found = told(cms1, [], [PAUSES["a stopping pause"]])
+    assert short(found, "kind cause") == [("outage", "both hosts were down"), ("pause", "typed")]
 
 
 def test_a_pause_outlasts_a_resume_that_has_failed():
