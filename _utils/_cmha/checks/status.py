@@ -561,8 +561,8 @@ def _wrong_at_boot(pair, report, names, of_node):
                 "enabled-at-boot",
                 WARNING,
                 f"{' and '.join(wrong)} {verb} at boot",
-                f"salt {target} state.apply cmha disables the start at boot; if the warning returns, salt-run "
-                "cmha.preflight names the Salt state that causes it",
+                f"salt {target} state.apply cmha disables the start at boot; if the warning returns, "
+                "salt-run cmha.preflight names the Salt state that causes it",
             ).on(host)
         missing = [each for each in shall if each not in does]
         if missing:

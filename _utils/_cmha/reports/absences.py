@@ -147,6 +147,10 @@ def find(alerts: Sequence[Alert], actions: Sequence[Action] = ()) -> list[Absenc
             last_signs[alert.node] = alert.time
         elif alert.is_of_operation("start"):
             last_signs.pop(alert.node, None)
+    return _join_twins(found)
+
+
+def _join_twins(found: list[Absence]) -> list[Absence]:
     echoes = set()
     for first, second in zip(found, found[1:]):
         if are_twins(first, second):
