@@ -65,7 +65,7 @@ def find(alerts: Sequence[Alert], actions: Sequence[Action], has_roles: bool) ->
         stop = _stop_elsewhere(gap)  # Pacemaker stops both, and starts one
         is_recovery = bool(both and stop and gap.since and gap.since - stop < MOVE_SECONDS)
         served = _served(gap, backs, has_roles)
-        found += [*both, *_of_gap(gap, everyone, is_recovery, served)]
+        found += [*both, *_of_gap(gap, everyone, pauses, is_recovery, served)]
     for standstill in standstills:
         found += _of_standstill(standstill, alerts)
     restarts = (each for each in alerts if (each.kind, each.task) == ("heal", "restart"))
@@ -222,11 +222,11 @@ def _failure(alert: Alert) -> str:
 
 
 def _of_gap(
-    gap: Gap, everyone: list[Absence], is_duplicate: bool, served: float
+    gap: Gap, everyone: list[Absence], pauses: Sequence[Pause], is_duplicate: bool, served: float
 ) -> Iterator[Happening]:
     absence = None if is_duplicate else _absence_in(gap, everyone)
     if gap.downs and not _has_seen_end(gap, absence) and not gap.has_stopped:
-        yield from _of_unseen_end(gap, absence, everyone, served)
+        yield from _of_unseen_end(gap, absence, everyone, pauses, served)
     elif absence and absence.is_in_pause and not gap.has_stopped:
         yield from _of_end_in_pause(gap, absence)
     else:
@@ -241,7 +241,11 @@ def _has_seen_end(gap: Gap, absence: Absence | None) -> bool:
 
 
 def _of_unseen_end(
-    gap: Gap, absence: Absence | None, everyone: list[Absence], served: float
+    gap: Gap,
+    absence: Absence | None,
+    everyone: list[Absence],
+    pauses: Sequence[Pause],
+    served: float,
 ) -> Iterator[Happening]:
     """No peer was there to tell of it."""
     began, start, cause = gap.downs[0].time, gap.start, "both hosts were down"
@@ -251,7 +255,7 @@ def _of_unseen_end(
     if peer := next((each for each in seen if each.lasts_until(began)), None):
         began = max(began, peer.since)
         cause = f"{gap.source} went down while {peer.node} was out of its cluster"
-    if peer and peer.is_in_pause and gap.own_down:
+    if peer and gap.own_down and any(each.covers(began) for each in pauses):
         yield from _of_reboot_in_pause(gap, began)
         return
     target, lasted = start.node if start else None, served - began if served else None

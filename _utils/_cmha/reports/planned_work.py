@@ -56,10 +56,10 @@ def find_pauses(alerts: Sequence[Alert], actions: Sequence[Action]) -> list[Paus
         begun = pause.ended or pause.time
         since = max([pause.time, *(each for each in at_work if each <= begun)])
         managed = min((each for each in at_work if each > begun), default=math.inf)
-        until = _find_resumption(pause, actions)
-        if managed < until:
-            tries = _list_resumes(pause, actions, managed + SKEW_SECONDS)
-            until = _date_end(tries[-1], alerts, managed) if tries else since
+        until = min(managed, _find_resumption(pause, actions))
+        if until < math.inf:
+            tries = _list_resumes(pause, actions, until + SKEW_SECONDS)
+            until = _date_end(tries[-1], alerts, until) if tries else since
         pauses.append(Pause(since, until))
     return pauses
 
@@ -95,11 +95,12 @@ def _find_resumption(pause: Action, actions: Sequence[Action]) -> float:
     return min((each.latest_end for each in resumes if each.ok), default=math.inf)
 
 
-def _date_end(resume: Action, alerts: Sequence[Alert], managed: float) -> float:
+def _date_end(resume: Action, alerts: Sequence[Alert], latest: float) -> float:
     """Of a pause. A resume ends it right after its probe, and may then verify the service for minutes."""
-    latest = min(managed, resume.latest_end)
-    probes = (each for each in alerts if each.is_found_running)
-    return max((each.time for each in probes if resume.time <= each.time < latest), default=latest)
+    latest = min(latest, resume.latest_end)
+    probes = [it.time for it in alerts if resume.time <= it.time < latest and it.is_found_running]
+    # the probe itself belongs to the pause
+    return math.nextafter(max(probes), math.inf) if probes else latest
 
 
 def _find_next_start(alerts: Sequence[Alert], since: float) -> float:

@@ -96,15 +96,22 @@ class Journal:
         pair = self._pair
         for host in pair.hosts:
             self._watch_for_second(host)
-            has_roles = pair.role == "server" or host.roles
             if not (host is pair.where and host.is_on and host.has_cluster):
                 self._missed.pop(host, None)
-            elif not (pair.gives_page(host) and has_roles):
+            elif not self._is_serving(host):
                 self._missed.setdefault(host, self._clock.time())
             else:
                 self._served[host] = self._clock.time()
                 if since := self._missed.pop(host, None):
                     self._write(host, "back", host, since=since)
+
+    def note_look(self, host):
+        """A command's look at a host notes that it serves, as the beacon's does."""
+        if host is self._pair.where and self._is_serving(host):
+            self._served[host] = self._clock.time()
+
+    def _is_serving(self, host):
+        return self._pair.gives_page(host) and (self._pair.role == "server" or host.roles)
 
     def _watch_for_second(self, host):
         pair, now = self._pair, self._pair.site.now

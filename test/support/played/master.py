@@ -186,6 +186,7 @@ class _Jobs:
     # --- questions -------------------------------------------------------------------------------
 
     def cmha_host_health(self, _known):
+        self.pair.journal.note_look(self.host)
         return facts_of.health(self.pair, self.host)
 
     def cmha_clients_ask(self, host, **_):

@@ -291,6 +291,15 @@ def test_a_pause_is_over_while_its_resume_verifies_the_service(crashed, faults):
     assert short(each for each in found if each.get("is_fault")) == faults
 
 
+@pytest.mark.parametrize("served", [705, 90_000])
+def test_a_peer_that_has_left_in_a_pause_hides_no_crash_after_that_pause(served):
+    cms2 = [lost(400, "cms1"), probe(700, "cms2"), down(served, "cms2")]
+    found = told([down(302, "cms1")], cms2, [PAUSES["a stopping pause"], RESUME])
+    assert short(list_faults(found), "kind cause") == [
+        ("outage", "cms2 went down while cms1 was out of its cluster")
+    ]
+
+
 def test_a_power_failure_keeps_its_entry_if_the_starts_fail_and_a_pause_follows():
     cms1 = [down(255, "cms1"), member(280, "cms2"), start(290, "cms1", rc=1)]
     found = told(cms1, [], [PAUSES["a stopping pause"]])
