@@ -74,6 +74,9 @@ class PlayedGround:
         if not command.startswith("salt-run cmha."):
             return self._play_program(command, host)
         self._steps, self._mishap = during or (None, None)
+        # what the played Pacemaker knows before the command, it has told by then
+        for pair in self._pairs:
+            pair.journal.note_members()
         self._report, lines = self.terminal.run(command)
         if self._steps is not None:  # the command had fewer steps
             self._strike()
