@@ -99,8 +99,9 @@ def _date_end(resume: Action, alerts: Sequence[Alert], latest: float) -> float:
     """Of a pause. A resume ends it right after its probe, and may then verify the service for minutes."""
     latest = min(latest, resume.latest_end)
     probes = [it.time for it in alerts if resume.time <= it.time < latest and it.is_found_running]
-    # the probe itself belongs to the pause
-    return math.nextafter(max(probes), math.inf) if probes else latest
+    if probes:  # the probe itself belongs to the pause
+        return math.nextafter(max(probes), math.inf)
+    return latest if resume.ok else min(resume.time, latest)
 
 
 def _find_next_start(alerts: Sequence[Alert], since: float) -> float:

@@ -291,6 +291,14 @@ def test_a_pause_is_over_while_its_resume_verifies_the_service(crashed, faults):
     assert short(each for each in found if each.get("is_fault")) == faults
 
 
+def test_so_it_is_if_the_service_has_run_on_and_needs_no_probe():
+    actions = [PAUSES["a pause"], action("resume", 690, ended=760, ok=False)]
+    found = told([], [lost(720, "cms1"), start(728, "cms2")], actions)
+    assert short(each for each in found if each.get("is_fault")) == [
+        ("failover", "cms1", "cms2", 8)
+    ]
+
+
 @pytest.mark.parametrize("served", [705, 90_000])
 def test_a_peer_that_has_left_in_a_pause_hides_no_crash_after_that_pause(served):
     cms2 = [lost(400, "cms1"), probe(700, "cms2"), down(served, "cms2")]
