@@ -204,7 +204,12 @@ class _Judge:
 
     def _harm(self, kind, host, actor, is_so):
         # without fencing, Pacemaker's own start came first, and healing only repeats it
-        is_repeated = actor == "healing" and Flaw.ISOLATED in self.pair.peer(host).flaws
+        peer = self.pair.peer(host)
+        is_unseen = Flaw.ISOLATED in peer.flaws
+        # nor can it see a start past the guard on a host that was taken out; see docs/self-healing.md
+        is_by_hand = any(name == faults.BY_HAND for name, _ in self.case.faults)
+        is_unseen |= is_by_hand and bool(peer.has_left or peer.patch) and not peer.has_cluster
+        is_repeated = actor == "healing" and is_unseen
         harms = {
             "1: a second service starts": kind == "start" and is_so and not is_repeated,
             "2: the service is ended without a fault": kind == "end" and not is_so,
