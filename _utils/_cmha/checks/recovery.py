@@ -169,9 +169,10 @@ def list_untried(pair: Situation) -> list[str]:
 
 
 def is_worth_waiting(pair: Situation) -> bool:
-    """Whether a process is starting, and its host still gives it time."""
+    """Whether a process is starting, and its host or Pacemaker still gives it time."""
     is_looping = any(each.runs_service and each.has_crash_loop for each in pair.nodes)
-    return pair.service.is_starting and not is_looping and plan(pair).state is State.STARTING
+    is_under_way = pair.service.is_starting or "service-in-transition" in pair.codes
+    return is_under_way and not is_looping and plan(pair).state is State.STARTING
 
 
 def may_move_back(pair: Situation, origin: str) -> bool:

@@ -298,6 +298,7 @@ def test_a_node_is_untried_unless_its_start_has_failed_or_is_under_way(seen, unt
     ("seen", "waits"),
     [
         (mute({}, {**STANDBY, **LOOP}, service=STARTING), True),
+        (pair(ACTIVE, STANDBY, errors=["service-in-transition"]), True),
         (mute({}, STANDBY, service={"is_young": True}), False),
         (mute(LOOP, SILENT, service=STARTING), False),
         (mute(UNFIT, STANDBY, service=STARTING), False),

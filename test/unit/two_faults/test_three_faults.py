@@ -24,3 +24,9 @@ def test_one_recover_brings_the_server_back(name):
     choice, faults, serves_on = KNOWN[name]
     outcome = cases.play(Case("cms", Protection.FENCING, choice, faults, is_in_turn=True))
     assert (outcome.broken, outcome.serves_on, outcome.excuses) == ([], serves_on, set())
+
+
+def test_recover_waits_for_the_failover_after_a_slow_start_that_has_failed():
+    faults = FAILING, ("a start takes minutes", "both"), ("the host crashes and boots", "both")
+    outcome = cases.play(Case("mgmt", Protection.MANUAL, "none", faults))
+    assert (outcome.broken, outcome.serves_on) == ([], "standby")
