@@ -72,13 +72,13 @@ class _Judge:
         self.case, self.played, self.pair = case, played, played.pair
         self.broken, self.excuses = [], set()
         self.counter = mishaps.Counter(case.mishap)
+        self.is_by_hand = any(name == faults.BY_HAND for name, _ in case.faults)
 
     def play(self):
         played, pair = self.played, self.pair
         command = self.case.mishap.command if self.case.mishap else ""
         played.choose(self.case.choice)
-        is_by_hand = any(name == faults.BY_HAND for name, _ in self.case.faults)
-        if pair.is_fenced and not is_by_hand:
+        if pair.is_fenced and not self.is_by_hand:
             played.site.lookers.append(self._watch)
         if command in commands.BEFORE:
             self._type_with_mishap(commands.BEFORE[command])
@@ -207,8 +207,7 @@ class _Judge:
         peer = self.pair.peer(host)
         is_unseen = Flaw.ISOLATED in peer.flaws
         # nor can it see a start past the guard on a host that was taken out; see docs/self-healing.md
-        is_by_hand = any(name == faults.BY_HAND for name, _ in self.case.faults)
-        is_unseen |= is_by_hand and bool(peer.has_left or peer.patch) and not peer.has_cluster
+        is_unseen |= self.is_by_hand and bool(peer.has_left or peer.patch) and not peer.has_cluster
         is_repeated = actor == "healing" and is_unseen
         harms = {
             "1: a second service starts": kind == "start" and is_so and not is_repeated,
