@@ -16,6 +16,7 @@ from day_two import (
     pillar,
     served,
     status,
+    wait_for,
 )
 from labs import CMS
 from unguarded import past_the_guard
@@ -76,6 +77,8 @@ def test_a_restart_goes_on_when_its_job_is_killed(lab, here):
         "until crm_mon -1 | grep -q Stopping || ! kill -0 $!; do :; done; kill -KILL $!; true"
     )
     lab.on(here, "sh", "-c", script)
+    # crm_resource --wait may miss this stop, during which the old server still answers
+    wait_for(lab, here, "! crm_mon -1 | grep -q Stopping")
     at_rest(lab, here)
     served(lab, here)
     assert lives(lab, began) == [here, here]
