@@ -1,7 +1,5 @@
 """The Management Service needs its site's server, whatever a balancer's port says."""
 
-import time
-
 import facts
 import pytest
 from masters import PAIR, FakeMaster
@@ -21,6 +19,7 @@ CMS = {
     "nodes": [{**node, "id": f"server-{node['id']}"} for node in PAIR["nodes"]],
 }
 MGMT = {**PAIR, "pair": "mgmt", "role": "agent"}
+NOW = 1_800_000_000
 PAUSED = {"maintenance": {"on": True, "ours": False}}
 STOPPED = {"services": {"h1": "stopped", "h2": "stopped"}}
 BANNED = {"where": [], **STOPPED, "unable": dict.fromkeys(("h1", "h2"), ("it is banned",))}
@@ -95,10 +94,11 @@ def test_a_server_that_is_down(server, mgmt, state):
         {**STOPPED, "running": {"h2"}, "silent": {"h1": "it has crashed"}},
         {**STOPPED, "where": []},
         {**STOPPED, "leftovers": [LEFTOVER]},
-        {"more": {"answers": False, "since": {"cms1": time.time() + 3600}}},
+        {"more": {"answers": False, "since": {"cms1": NOW - 5}}},
     ],
 )
-def test_a_server_that_is_not_known_to_be_down(server, mgmt, state):
+def test_a_server_that_is_not_known_to_be_down(server, mgmt, state, monkeypatch):
+    monkeypatch.setattr("time.time", lambda: NOW)
     vars(server).update(state)
     assert judged(mgmt) == ("good", [])
 
