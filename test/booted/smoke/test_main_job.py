@@ -44,10 +44,18 @@ def lab(ready, case):
     plain = f"{salt}-plain"
     settings = {"LAB_CM": version, "LAB_SALT": plain, "LAB_MINION_SALT": plain, "LAB_THIRD": "yes"}
     with booted(own_name("main"), **settings, **({"LAB_SUITE": suite} if suite else {})) as lab:
+        allow_for_load(lab)
         shorten_claim(lab)
         administrator.create(lab)
         lab.write_pillar(examples.in_the_lab("smallest"))
         yield lab
+
+
+def allow_for_load(lab):
+    """The manual's setting for overloaded hosts. Six hosts share this machine with other tests, and with
+    Salt's 10 s its speed would decide whether a minion counts as silent."""
+    setting = ("install", "-D", "-m644", "/dev/stdin", "/etc/salt/master.d/load.conf")
+    lab.run("on", "master", *setting, stdin="gather_job_timeout: 60\n")
 
 
 def shorten_claim(lab):
