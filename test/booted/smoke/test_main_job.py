@@ -54,8 +54,7 @@ def lab(ready, case):
 def allow_for_load(lab):
     """The manual's setting for overloaded hosts. Six hosts share this machine with other tests, and with
     Salt's 10 s its speed would decide whether a minion counts as silent."""
-    setting = ("install", "-D", "-m644", "/dev/stdin", "/etc/salt/master.d/load.conf")
-    lab.run("on", "master", *setting, stdin="gather_job_timeout: 60\n")
+    lab.write("master", "/etc/salt/master.d/load.conf", "gather_job_timeout: 60\n")
 
 
 def shorten_claim(lab):
