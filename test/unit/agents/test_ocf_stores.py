@@ -52,3 +52,17 @@ def test_only_a_role_with_a_lock_shows_that_there_is_no_other_store(host, tmp_pa
     run_role(host, tmp_path, [path])
     done = host.run("stores")
     assert (done.returncode, done.stdout) == (code, "")
+
+
+@pytest.mark.parametrize(
+    ("config", "further"),
+    [("", []), ("lib_dir=/var/lib/cloudera-scm-agent", []), ("lib_dir=/srv/agent", ["/srv/agent"])],
+)
+def test_the_directories_are_named_whatever_the_agents_own_is(host, tmp_path, config, further):
+    (tmp_path / "config.ini").write_text(f"[General]\n{config}\n")
+    host.assigns(CONFIG=tmp_path / "config.ini")
+    done = host.run("directories")
+    named = done.stdout.splitlines()
+    assert done.returncode == 0
+    assert "/var/lib/cloudera-host-monitor" in named
+    assert [each for each in named if each.startswith("/srv")] == further
