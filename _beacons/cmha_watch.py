@@ -5,7 +5,7 @@ service though Pacemaker has it elsewhere; kind ``silent``, when it should answe
 a minute, or for ``started`` seconds while it starts. A service that serves here renews the host's note, see
 ``cmha_served``; a start that fails here is noted too, see ``cmha_failed_start``. Kind ``back``, when it
 serves again, is only for the history. Kind ``death`` passes on what the resource agent has recorded, see
-``cloudera/life.py``. The start guard is told of the roles' local stores, see ``cmha_stores``.
+``cloudera/life.py``. The start guard is told of the roles' stores, and of what the pair's record lacks.
 
 As ``cmha_alerts`` does, it looks in a process of its own: what hangs there doesn't hold the minion up. What
 was seen is kept in a file, since that process ends.
@@ -41,7 +41,7 @@ from _cmha.host.cloudera import (
     cmha_stores,
 )
 from _cmha.host.pacemaker import cmha_resource_agent, crm
-from _cmha.host.system import cmha_bounded
+from _cmha.host.system import cmha_bounded, start_guard
 from _cmha.pacemaker import alert_spool
 
 log = logging.getLogger(__name__)
@@ -211,6 +211,7 @@ def _seen(settings):
         cmha_stores.renew(settings.get("directories", ()))
     if answers or roles:
         cmha_served.renew(settings["service"], roles)
+        _complete_record(settings)
         cmha_failed_start.seen()  # which ends a failure's note
     seen = {"node": node, "where": where, "running": running, "answers": answers}
     if roles:
@@ -219,6 +220,14 @@ def _seen(settings):
         if seen["serves"]:
             cmha_life.note_start_of_roles(starts)
     return {**seen, **_why_silent(agent, settings, fault)} if fault else seen
+
+
+def _complete_record(settings):
+    """A new role brings its directory, and a store gets its first data."""
+    if start_guard.is_installed():
+        directories = settings.get("directories", ())
+        if start_guard.may_lack_items(_role(settings), crm.query(), directories):
+            start_guard.complete_record()
 
 
 def _why_silent(agent, settings, fault):

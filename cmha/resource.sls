@@ -25,10 +25,10 @@ cmha no notes of a stop by hand:
 {% endif %}
 {% if cmha.guard and cmha.get('lacks_record') and not opts.test %}
 
-# What a service that already runs has been started with. It is no change of the host, so it reports none.
+# What a service that already runs has, and the record lacks. It is no change of the host, so it reports none.
 cmha record of the running service:
   cmd.run:
-    - name: /usr/lib/cmha/guard begin-record >/dev/null 2>&1 || true
+    - name: /usr/lib/cmha/guard complete-record >/dev/null 2>&1 || true
     - stateful: true
     - require:
       - cmha_resource_agent: cmha resource agent answers

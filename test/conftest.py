@@ -123,6 +123,8 @@ def load(path, utils=None, **dunders):
         dunders["salt"].setdefault("cmha_conf.is_unauthenticated", lambda nodes, major: False)
         dunders["salt"].setdefault("start_guard.is_possible", lambda: True)
         dunders["salt"].setdefault("start_guard.inspect", lambda service, is_expected: None)
+        dunders["salt"].setdefault("start_guard.find_gaps", lambda role, cib, declared: {})
+        dunders["salt"].setdefault("start_guard.is_installed", lambda: False)
         for name in ("note", "take_back", "take_over"):
             dunders["salt"].setdefault(f"service_holder.{name}", lambda: None)
         for once in ("once", "once_a_run"):

@@ -81,6 +81,10 @@ DIFFERENCES = {
     "a newer build": (lambda host: install(host, "7.4.4-15850732"), "15850732"),
     "an older minor release": (lambda host: install(host, "7.3.1"), "7.3.1"),
     "another database": (lambda host: name_database(host, name="scm_old"), "scm_old"),
+    **{
+        f"the database {name}": (lambda host, name=name: name_database(host, name=name), name)
+        for name in ("scm.copy", "scm copy", "scm_é", "scm%2", "scm(1)", "scm$2")
+    },
     "another database server": (lambda host: name_database(host, host="old-db"), "old-db"),
     "another port": (lambda host: name_database(host, host="db:7432"), "7432"),
     "another export": (lambda host: (mount(host, "old:/cm"), replace_directory(host)), "old:/cm"),
@@ -132,6 +136,23 @@ def test_only_a_certain_difference_counts(host, case):
     assert ask_as(host, "pacemaker") == ALLOWS
 
 
+@pytest.mark.parametrize("name", ["scm.prod", "scm prod", "scm_é", "100%", "c#$m"])
+def test_a_database_of_any_name_is_recorded_and_told_from_others(host, name):
+    name_database(host, name=name)
+    host.run("note-served", "first")
+    assert ask_as(host, "pacemaker") == ALLOWS
+    name_database(host)
+    assert (ask_as(host, "pacemaker"), name in host.journal) == (REFUSES, True)
+
+
+@pytest.mark.parametrize("name", ["scm?password=s3cret", "scm password=s3cret", "scm,pw=s3cret"])
+def test_options_after_the_name_of_a_database_are_no_part_of_it(host, name):
+    name_database(host, name=name)
+    assert ask_as(host, "pacemaker") == ALLOWS
+    host.run("note-served", "first")
+    assert "s3cret" not in host.cib.read_text()
+
+
 def serve_with_oracle(host, user):
     name_database(host, type="oracle", user=user)
     assert host.run("note-served", "first").returncode == 0
@@ -144,7 +165,13 @@ def test_another_user_of_oracle_is_another_schema(host):
     assert "C##COPY" in host.journal
 
 
-@pytest.mark.parametrize("user", ["SCM", "proxy[scm]", "scm/s3cret"])
+def test_a_user_of_oracle_in_quotes_is_another_schema(host):
+    serve_with_oracle(host, "scm")
+    name_database(host, type="oracle", user='"scm.copy"')
+    assert ask_as(host, "pacemaker") == REFUSES
+
+
+@pytest.mark.parametrize("user", ["SCM", "proxy[scm]", "scm/s3cret", '"SCM"'])
 def test_another_login_to_one_schema_of_oracle_starts(host, user):
     serve_with_oracle(host, "scm")
     name_database(host, type="oracle", name="another_service", user=user)
@@ -310,6 +337,55 @@ def test_a_look_that_fails_takes_nothing_out_of_the_record(host, tool):
     assert read(host, record.SERVED) == before
 
 
+def test_a_search_that_fails_does_not_show_a_local_directory_to_be_empty(host):
+    mount(host, None)
+    host.write("data/store", "history")
+    host.run("note-served", "again")
+    host.play("find", "exit 137")
+    host.run("note-served", "again")
+    assert f" local={host.folder}/data," in read(host, record.SERVED)
+
+
+def test_a_resource_agent_that_names_no_directories_takes_none_out_of_the_record(
+    tmp_path, pacemaker_tools
+):
+    host = Host(tmp_path, "cms1", "cms2", pacemaker_tools, has_roles=True)
+    host.set_cib(cib("started", "stopped"))
+    paths = [str(host.write(f"{each}/store", "history").parent) for each in ("data", "of a role")]
+    host.run("note-served", "first")
+    assert record.list_paths(read(host, record.SERVED)) == paths[:1]
+    for agent in (f"[ $1 = directories ] && echo '{paths[1]}'", "exit 1"):
+        host.play("roles-agent", agent)
+        host.run("note-served", "again")
+        assert record.list_paths(read(host, record.SERVED)) == paths
+
+
+@pytest.mark.parametrize(
+    "kept", ["", "version=1 cloudera=7.4.4-15850731", "version=1 db-type=postgresql"]
+)
+def test_a_record_is_completed_though_files_have_been_touched_since_the_start(host, kept):
+    whole = read(host, record.SERVED)
+    host.set_cib(cib("started", "stopped", **({"cmha_served": kept} if kept else {})))
+    host.play("systemctl", "printf '%s\\n' ActiveState=active InactiveExitTimestamp=2020-01-06")
+    host.run("complete-record")
+    assert sorted(read(host, record.SERVED).split()) == sorted(whole.split())
+
+
+def test_to_complete_a_record_changes_nothing_that_it_has(host):
+    before = f"{read(host, record.SERVED)} upgrading=1"
+    host.set_cib(cib("started", "stopped", cmha_served=before))
+    for case in ("a newer version", "another database", "another export"):
+        DIFFERENCES[case][0](host)
+    host.run("complete-record")
+    assert read(host, record.SERVED) == before
+
+
+def test_a_standby_completes_no_record(host):
+    host.set_cib(cib("stopped", "started", cmha_served="version=1"))
+    host.run("complete-record")
+    assert read(host, record.SERVED) == "version=1"
+
+
 def test_a_start_of_a_service_that_runs_renews_nothing(host):
     install(host, NEW)
     host.play("systemctl", 'case "$*" in *show*) echo ActiveState=active ;; esac')
@@ -451,6 +527,13 @@ FILES = {
     _URL + "jdbc:oracle:thin:me/s3cret@ora:1522:scm": "ora:1522",
     _URL + "jdbc:oracle:thin:@//ora:1522/scm": "ora:1522",
     _URL + "jdbc:oracle:thin:@(DESCRIPTION=(ADDRESS=(PROTOCOL=TCP)(HOST=a)(PORT=1521)))": "a:1521",
+    _KEYS.format("=", "\r"): "db:3307",
+    _URL + "jdbc:postgresql:scm": "localhost:5432",
+    _URL + "jdbc:postgresql://:5433/scm": "localhost:5433",
+    _URL + "jdbc:aws-wrapper:postgresql://a/scm": "a:5432",
+    _URL + "jdbc:mysql://address=(host=a)(port=1),address=(host=::1)/scm": "a:1,[::1]:3306",
+    _URL + "jdbc:mysql://(host=a,password=s3cret),(port=2,host=b)/scm": "a:3306,b:2",
+    _URL + "jdbc:oracle:thin:@(DESCRIPTION=(ADDRESS=(PORT=1522)(HOST=a)(PROTOCOL=TCP)))": "a:1522",
     _URL + "jdbc:oracle:thin:@alias": None,
     "com.cloudera.cmf.db.setupType=INIT": None,
 }
@@ -468,3 +551,5 @@ def test_the_guard_finds_the_database_that_status_finds(host, text):
         each.rpartition(":")[0].strip("[]") for each in filter(None, (FILES[text] or "").split(","))
     ]
     assert hosts == [each.lower() for each in database.places(database.named(text))]
+    if FILES[text] and "oracle" not in text:
+        assert words["db-name"] == database.named(text)["name"]

@@ -15,6 +15,7 @@ from _cmha.checks import (
     ring,
     site_server,
     standby,
+    status_guard,
     status_heal,
     status_life,
     status_pause,
@@ -170,6 +171,8 @@ def _judge_survey(pair, survey, lacks):
     poor = _apart(views) + status_life.find(pair, of_node)
     poor += _poor(pair, report, silent if views else {}, view, of_node, bad)
     poor += [*ring.find_missing_rules(facts), *status_heal.find_stopped(facts)]
+    if not bad:  # only a service that serves has a record
+        poor += status_guard.find_gaps(pair, facts)
     laid_out = _judge_layout(pair, facts, report)
     warned = status_warnings.find(pair, facts, report, [*doubts, *laid_out.warnings])
     poor += server_checks.find_unseen_death(pair, facts)

@@ -3,9 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from typing import Any
 
+from _cmha.cloudera import record_gaps
 from _cmha.util.findings import WARNING, Finding
 from _cmha.util.host_facts import Fitness, Health
+
+_ITEMS = {
+    record_gaps.PACKAGES: "the version of Cloudera Manager",
+    record_gaps.DATABASE: "the database",
+}
 
 
 def warn(facts: Mapping[str, Health]) -> Iterator[Finding]:
@@ -23,6 +30,26 @@ def warn(facts: Mapping[str, Health]) -> Iterator[Finding]:
             text = f"the start guard is broken on {host}: {guard['trouble']}"
             advice = f"salt {host} state.apply cmha"
             yield Finding("start-guard-broken", WARNING, text, advice, host)
+        if each.get("record_gaps", {}) is None:
+            text = f"cmha couldn't check on {host} whether the pair's record is complete"
+            yield Finding("check-failed", WARNING, text, "see the minion's log there", host)
+
+
+def find_gaps(pair: Mapping[str, Any], facts: Mapping[str, Health]) -> Iterator[Finding]:
+    """A standby would start whatever it has in place of these items."""
+    for host, each in facts.items():
+        unprotected = [
+            _ITEMS.get(subject, subject)
+            for subject, item in (each.get("record_gaps") or {}).items()
+            if item not in (pair.get("skipped") or ())
+        ]
+        if unprotected:
+            text = (
+                f"the pair's record lacks {', '.join(unprotected)}, so the start guard wouldn't refuse a "
+                "standby that differs in that"
+            )
+            advice = f"salt {host} state.apply cmha completes the record"
+            yield Finding("record-incomplete", WARNING, text, advice, host)
 
 
 def advise(facts: Mapping[str, Fitness]) -> Iterator[Finding]:

@@ -26,12 +26,14 @@ import calendar
 import contextlib
 import time
 import urllib.parse
+from collections.abc import Collection
 from typing import NamedTuple
 
 from _cmha.cib import configuration
 
 SERVED, MEANT, STOPPED = "cmha-served", "cmha-meant", "cmha-stopped"
 _STORES = ("store", "shared-store")
+_DIRECTORIES = ("shared", "local")
 
 
 class Stop(NamedTuple):
@@ -47,17 +49,25 @@ def read(xml: str, name: str) -> str:
     return str(configuration.model(xml, ["properties"])["properties"].get(name, ""))
 
 
-def list_stores(value: str) -> list[str]:
-    """The paths of the stores in ``cmha-served`` or ``cmha-meant``."""
+def read_words(value: str) -> dict[str, str]:
+    return dict(each.partition("=")[::2] for each in value.split())
+
+
+def list_paths(value: str, kinds: Collection[str] = (*_DIRECTORIES, *_STORES)) -> list[str]:
+    """Of the directories and the stores in ``cmha-served`` or ``cmha-meant``."""
     words = (each.partition(",")[0].partition("=") for each in value.split())
-    return [urllib.parse.unquote(path) for name, _, path in words if name in _STORES]
+    return [urllib.parse.unquote(path) for name, _, path in words if name in kinds]
+
+
+def list_stores(value: str) -> list[str]:
+    return list_paths(value, _STORES)
 
 
 def read_stop(xml: str) -> Stop | None:
     """A damaged one is still a stop."""
     if not (value := read(xml, STOPPED)):
         return None
-    words, since = dict(each.partition("=")[::2] for each in value.split()), int(time.time())
+    words, since = read_words(value), int(time.time())
     with contextlib.suppress(ValueError):
         since = calendar.timegm(time.strptime(words.get("since", ""), "%Y-%m-%dT%H:%M:%SZ"))
     by = "a package" if words.get("reason") == "package" else words.get("by", "somebody")

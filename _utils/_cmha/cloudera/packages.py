@@ -9,6 +9,8 @@ from typing import NamedTuple
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import patient_glob
 
+# By the grain os_family
+WITH_RPM = ("RedHat", "Suse")
 _DPKG_STATUS = "/var/lib/dpkg/status"
 # What a dpkg that runs, or was killed, has done since it wrote its status
 _DPKG_JOURNAL = "/var/lib/dpkg/updates/[0-9]*"

@@ -512,6 +512,7 @@ class Health(ClouderaFacts):
     pacemaker: Optional[Pacemaker]  # the installed one
     host: System  # the last boot, and Corosync's version
     self_heal: Optional[SelfHeal]  # None unless the CIB has its constraint
+    record_gaps: Lately[Optional[dict[str, str]]]  # see start_guard.find_gaps
     start_guard: Optional[StartGuard]  # None unless it is off or broken
     saved: Optional[Saved]  # of the CIB on the disk, where no cluster runs
     ring: Optional[Ring]  # see crm.hears; None there without a peer in the cluster

@@ -1,17 +1,13 @@
 # --- what the service would run with on this host, in the words of the record ---
 
 describe_host() { # for what can't be told just now, the record's words stay
-    local version database directories
+    local version database
     version=$(find_version) database=$(describe_database)
     {
         say version=1
         if [ -n "$version" ]; then say "cloudera=$version"; else pick_words cloudera=; fi
         if [ -n "$database" ]; then say "$database"; else pick_words db-; fi
-        if directories=$(list_directories); then
-            say "$directories" | describe_directories 'shared=|local='
-        else
-            pick_words 'shared=|local='
-        fi
+        list_directories | sort -u | describe_directories 'shared=|local='
         describe_stores
     } | grep -v ^empty= | paste -sd ' '
 }
@@ -51,26 +47,63 @@ find_beginning() { # of the service's run; fails unless it runs
 describe_database() {
     local settings url type servers name port
     [ -f "$PROPERTIES" ] || return 0
-    settings=$(timeout 2 head -c 65536 "$PROPERTIES" | sed -E 's/\r$//; /^\s*[#!]/d' |
+    settings=$(timeout 2 head -c 65536 "$PROPERTIES" | sed 's/\r$//' | tr '\r' '\n' | sed -E '/^\s*[#!]/d' |
         sed -E -e :more -e '/\\$/ { N; s/\\\n\s*//; b more' -e '}' -e 's/\\//g')
     url=$(setting orm.hibernate.connection.url)
     if [ -z "$url" ]; then
         type=$(setting db.type) servers=$(setting db.host) name=$(setting db.name)
     else
-        type=${url#jdbc:} type=${type%%:*} url=${url%%[?;]*} url=${url##*@} url=${url#*//}
-        servers=${url%%/*} name=${url#"$servers"} name=${name#/}
+        split_url
     fi
     case $(say "$type" | tr '[:upper:]' '[:lower:]') in
         mysql | mariadb) type=mysql port=3306 ;;
         postgresql) type=postgresql port=5432 ;;
-        oracle) type=oracle port=1521 name=$(name_oracle_schema) servers=$(list_oracle_servers "$servers") ;;
+        oracle) type=oracle port=1521 name=$(name_oracle_schema) ;;
         *) return 0 ;;
     esac
-    servers=$(say "${servers%%[?;&/]*}" | tr -d ' ' | tr ',[:upper:]' '\n[:lower:]' | sed -E "/:[0-9]+\$/! s/\$/:$port/")
+    servers=$(say "$servers" | tr -d ' ' | tr '[:upper:]' '[:lower:]')
+    servers=$(list_servers | sed -E "/:[0-9]+\$/! s/\$/:$port/")
     if ! say "$servers" | grep -qvxE '([a-z0-9_.-]+|\[[0-9a-f:.]+\]):[0-9]+'; then
-        name=$(say "${name%%[?;&]*}" | grep -xE '[A-Za-z0-9_$#-]+')
+        name=$(say "$name" | sed -E 's/\s*([?;&]|[,:[:space:]]\w+=).*//') # the driver's options may follow
+        case $name in *[!A-Za-z0-9_\$#-]*) name=$(encode "$name") ;; esac
         say "db-type=$type db-servers=$(say "$servers" | paste -sd ,)${name:+ db-name=$name}"
     fi
+}
+
+split_url() { # sets type, servers and name
+    url=${url#jdbc:} url=${url#aws-wrapper:} type=${url%%:*} url=${url%%[?;]*} url=${url##*@}
+    case $url in
+        *//*) url=${url#*//} ;;
+        postgresql:*) url=/${url#*:} ;;
+    esac
+    case $url in
+        *=*\)*) servers=${url%\)*} name=${url##*\)} ;;
+        /* | :*) servers=localhost${url%%/*} name=${url#"${url%%/*}"} ;;
+        *) servers=${url%%/*} name=${url#"$servers"} ;;
+    esac
+    name=${name#/}
+}
+
+list_servers() { # of servers, one to a line
+    case $type-$servers in
+        *\(*) list_described_servers ;;
+        oracle-*:*) say "${servers%%[?;&/]*}" | sed -E 's/(:[0-9]+):.*/\1/' | tr , '\n' ;; # a SID may follow
+        oracle-*) [ -n "$url" ] || say "$servers" | tr , '\n' ;; # in a URL, a word alone is an alias
+        *) say "${servers%%[?;&/]*}" | tr , '\n' ;;
+    esac
+}
+
+list_described_servers() { # of address=(host=H)(port=P), and of MySQL's (host=H,port=P)
+    say "$servers" | sed 's/address=/\n/g; s/),(/\n/g' | awk -F '[(),]' '
+        {
+            host = port = ""
+            for (each = 1; each <= NF; each++) {
+                if ($each ~ /^host=/) host = substr($each, 6)
+                if ($each ~ /^port=/) port = ":" substr($each, 6)
+            }
+            if (host ~ /^[0-9a-f]*:/) host = "[" host "]"
+            if (host != "") print host port
+        }'
 }
 
 setting() { # of settings; the last one counts
@@ -82,14 +115,7 @@ name_oracle_schema() {
     local key
     for key in orm.hibernate.default_schema orm.hibernate.connection.username db.user; do
         setting "$key"
-    done | grep -m 1 . | sed -E 's/^[^[]*\[(.*)\]$/\1/' | grep -xE '[A-Za-z0-9_$#]+' | tr '[:lower:]' '[:upper:]'
-}
-
-list_oracle_servers() { # of a descriptor, or of HOST:PORT:SID. A word alone is an alias.
-    case $1 in
-        \(*) say "$1" | tr -d ' ' | grep -oiE 'HOST=[^)]+\)\(PORT=[0-9]+' | sed -E 's/^.....//; s/\)\(.....(.+)/:\1/' | paste -sd , ;;
-        *) [ -n "$url" ] && [ "$1" = "${1#*:}" ] || say "$1" | sed -E 's/(:[0-9]+):.*/\1/' ;;
-    esac
+    done | grep -m 1 . | sed -E 's,[/@].*,,; s/^[^[]*\[(.*)\]$/\1/; s/"//g' | tr '[:lower:]' '[:upper:]'
 }
 
 resolve() { # prints the addresses and ports of the servers $1. Fails unless each has an address.
@@ -125,9 +151,18 @@ is_in_old_hosts_file() { # the first of the servers $1. The record may not know 
 
 # --- the directories ---
 
-list_directories() {
+list_directories() { # the record's stay while the resource agent can't name all
     say "$DIRECTORIES"
-    [ ! -x "$ROLES_AGENT" ] || timeout "$TOOL_SECONDS" "$ROLES_AGENT" directories
+    if [ -n "$ROLES_AGENT" ] && ! timeout "$TOOL_SECONDS" "$ROLES_AGENT" directories; then
+        list_recorded_paths 'shared=|local='
+    fi
+}
+
+list_recorded_paths() { # of the words that begin with $1
+    local word
+    for word in $(pick_words "$1" | sed 's/^[^=]*=//; s/,.*//'); do
+        say "$(decode "$word")"
+    done
 }
 
 # Those that still have data on a local disk, and those that still exist on shared storage
@@ -139,13 +174,10 @@ describe_stores() {
 }
 
 list_stores() { # without a minion, by the resource agent; or by the record, while no role has one open
-    local word
     if [ -e "$STORE_NOTE" ] || [ -e "$ROLES_NOTE" ]; then
         sed -n 's,^[^ ]* /,/,p' "$STORE_NOTE" 2>/dev/null
     elif [ -x "$ROLES_AGENT" ] && ! timeout "$TOOL_SECONDS" "$ROLES_AGENT" stores; then
-        for word in $(pick_words '(shared-)?store=' | sed 's/^[^=]*=//; s/,.*//'); do
-            say "$(decode "$word")"
-        done
+        list_recorded_paths '(shared-)?store='
     fi
 }
 
@@ -218,12 +250,18 @@ find_mount() {
 
 # Whether a local directory has data, as in _cmha/cloudera/stores.py. Each host may have a copy of the agent's own.
 weigh() {
+    local file
     case $1 in /etc/cloudera-scm-agent | /var/lib/cloudera-scm-agent) echo empty && return ;; esac
-    if [ -n "$(timeout -s KILL 2 find "$1/" -xdev -name '.*' -prune -o -type f -size +0 -print -quit)" ]; then
-        echo local
-    else
-        echo empty
-    fi
+    file=$(timeout -s KILL 2 find "$1/" -xdev -name '.*' -prune -o -type f -size +0 -print -quit)
+    case $?-$file in
+        *-?*) echo local ;;
+        0-) echo empty ;;
+        *) if [ -d "$1" ] && is_recorded_with_data "$1"; then echo local; else echo empty; fi ;;
+    esac
+}
+
+is_recorded_with_data() {
+    pick_words 'local=|store=|shared=.*,local,' | grep -qF "=$(encode "$1"),"
 }
 
 # Status names the directories that it has found safe: a look may have systemd mount a disk that the peer has.

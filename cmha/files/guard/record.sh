@@ -161,7 +161,7 @@ compare_addresses() {
 
 name_database() {
     local name
-    name=$(field db-name "$1")
+    name=$(decode "$(field db-name "$1")")
     say "${name:-a database} at $(field db-servers "$1")"
 }
 
@@ -270,6 +270,21 @@ note_served() {
     if [ -n "$meant" ] && [ "$1" = first ]; then
         write_property cmha-meant ''
     fi
+}
+
+# Adds what this host has and the record lacks. It changes no word, since the service may still be starting.
+complete_record() {
+    local word item added=''
+    find_beginning >/dev/null || return 0
+    for word in $(describe_host); do
+        case $word in
+            shared=* | local=* | store=* | shared-store=*) item=${word#*=} item="=${item%%,*}," ;;
+            *) item=" ${word%%=*}=" ;;
+        esac
+        case " $served" in *"$item"*) ;; *) added="$added $word" ;; esac
+    done
+    added=$served$added
+    write_served "${added# }"
 }
 
 is_older_build() { # than the record's, of the same minor release

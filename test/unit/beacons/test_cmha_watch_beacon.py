@@ -150,6 +150,21 @@ def test_only_the_host_of_the_roles_notes_their_stores(watch, there, settings, *
     assert calls == told
 
 
+@pytest.mark.parametrize(
+    ("node", "lacks_items", "calls"), [("cms1", True, 1), ("cms1", False, 0), ("cms2", True, 0)]
+)
+def test_the_host_that_serves_completes_the_record(
+    watch, there, settings, *, node, lacks_items, calls
+):
+    there["crm.node"], completed = node, []
+    watch.__salt__["crm.query"] = str
+    watch.__salt__["start_guard.is_installed"] = lambda: True
+    watch.__salt__["start_guard.may_lack_items"] = lambda *_: lacks_items
+    watch.__salt__["start_guard.complete_record"] = lambda: completed.append(node)
+    watch._look(settings)
+    assert len(completed) == calls
+
+
 def left(settings):
     return [
         open(os.path.join(settings["spool"], name)).read().splitlines()

@@ -356,6 +356,7 @@ def test_health(host, there, pure):
         "due_devices": [],
         "saved": None,
         "start_guard": None,
+        "record_gaps": {},
         "self_heal": None,
         "hangs": [],
         "recovers": [],

@@ -34,7 +34,12 @@ SETTINGS = {
 def test_a_pair_is_guarded_wherever_it_can_be_unless_pillar_says_no(case, monkeypatch):
     said, xml, grains, tag, codes = SETTINGS[case]
     monkeypatch.setattr(start_guard, "__grains__", grains)
-    pair = {"resource": "cm", "start_guard": said, "pacemaker": {"tags": {}, "absent": {}}}
+    pair = {
+        "role": "server",
+        "resource": "cm",
+        "start_guard": said,
+        "pacemaker": {"tags": {}, "absent": {}},
+    }
     pair = guard_map.with_setting(pair, xml)
     assert pair["pacemaker"] == {
         "tags": TAGS if tag == "declared" else {},

@@ -29,7 +29,12 @@ def guarded_pair(monkeypatch):
     xml = (STORED / "guarded-ed84369b.xml").read_text()
 
     def with_pillar(setting):
-        pair = {"resource": "cm", "start_guard": setting, "pacemaker": {"tags": {}, "absent": {}}}
+        pair = {
+            "role": "server",
+            "resource": "cm",
+            "start_guard": setting,
+            "pacemaker": {"tags": {}, "absent": {}},
+        }
         pair = guard_map.with_setting(pair, xml)
         tags, absent = pair["pacemaker"]["tags"], pair["pacemaker"]["absent"]
         return pair["start_guard"], configuration.difference(xml, {"tags": tags}, absent)["changes"]

@@ -269,7 +269,17 @@ def health(known=None, saltenv=None, pillarenv=None):
                 "served": served,
                 "failed_start": cmha_failed_start.seen(),
                 "ring": _ring(seen, wanted),
+                "record_gaps": _record_gaps(wanted, seen["cib"], facts),
             }
+
+
+def _record_gaps(cmha, cib, facts):
+    if not (cmha and cib and guard_tag.is_in(cib) and facts["service"]["running"]):
+        return {}
+    declared = [*cmha.get("shared_directories", ())]
+    if lib_dir := ((facts["needs"] or {}).get("agent") or {}).get("lib_dir"):
+        declared.append(lib_dir)
+    return start_guard.find_gaps(cmha["role"], cib, declared)
 
 
 def _list_mistakes(error):

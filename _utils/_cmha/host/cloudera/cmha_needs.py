@@ -173,7 +173,7 @@ def _of_host(
     found = needs.gather(
         role, seconds, _HOST, skipped, shown, has_page_failed=has_page_failed, site=site
     )
-    if __grains__.get("os_family") in ("RedHat", "Suse"):
+    if __grains__.get("os_family") in packages.WITH_RPM:
         printed = cmha_bounded.run(packages.rpm_query(role))["stdout"]
         found["packages"], found["unfinished"] = packages.read_rpm(printed)
     return found

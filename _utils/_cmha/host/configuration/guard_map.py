@@ -7,7 +7,7 @@ import os
 import shlex
 from typing import Any
 
-from _cmha.cib import guard_tag, record
+from _cmha.cib import guard_tag
 from _cmha.cloudera import needs_server, packages
 from _cmha.host.configuration import hold_map
 from _cmha.host.system import start_guard
@@ -23,7 +23,9 @@ def with_setting(pair: dict[str, Any], xml: str) -> dict[str, Any]:
     if is_on and not start_guard.is_possible():
         return pair
     pacemaker = guard_tag.declare(pair["pacemaker"], pair["resource"], is_on)
-    lacks_record = f'id="{pair["resource"]}"' in xml and not record.read(xml, record.SERVED)
+    lacks_record = f'id="{pair["resource"]}"' in xml and start_guard.may_lack_items(
+        pair["role"], xml, pair.get("shared_directories", ())
+    )
     return {**pair, "start_guard": is_on, "pacemaker": pacemaker, "lacks_record": lacks_record}
 
 

@@ -6,13 +6,17 @@ import contextlib
 import glob
 import os
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
 from salt.exceptions import CommandExecutionError
 
-from _cmha.host.dunders import __grains__
+from _cmha.cib import record
+from _cmha.cloudera import packages, record_gaps
+from _cmha.cloudera.host_files import HostFiles
+from _cmha.host.dunders import __grains__, __opts__
 from _cmha.host.system import cmha_bounded
+from _cmha.util.deadline import try_within
 from _cmha.util.host_facts import Difference, StartGuard
 
 _SCRIPT = "/usr/lib/cmha/guard"
@@ -23,6 +27,8 @@ _DROP_IN = "cmha-guard.conf"
 _REFUSED = 1  # its exit code
 _FIRST_SYSTEMD = 219
 _FIRST_WITH_UNCHECKED_RESTARTS = 254
+_LOOK_SECONDS = 2
+_HOST = HostFiles()
 
 
 def is_possible() -> bool:
@@ -90,6 +96,31 @@ def list_differences(
     ]
 
 
+def find_gaps(role: str, cib: str, declared: Collection[str]) -> record_gaps.Gaps | None:
+    """In the pair's record, if the service runs on this host. ``None`` where the look has failed."""
+    served = record.read(cib, record.SERVED)
+    gaps = try_within(
+        cmha_bounded.stretched(_LOOK_SECONDS),
+        "the pair's record",
+        lambda: record_gaps.find(_HOST, role, served, declared, __opts__["cachedir"]),
+    )
+    if record_gaps.lacks_version(served) and _has_packages(role):
+        return {record_gaps.PACKAGES: record_gaps.PACKAGES, **(gaps or {})}
+    return gaps
+
+
+def _has_packages(role: str) -> bool:
+    if __grains__.get("os_family") in packages.WITH_RPM:
+        printed = cmha_bounded.run(packages.rpm_query(role))["stdout"]
+        return bool(packages.read_rpm(printed).versions)
+    return bool(packages.read_dpkg(_HOST, role).versions)
+
+
+def may_lack_items(role: str, cib: str, declared: Collection[str]) -> bool:
+    """Whether the pair's record lacks something, or a look has failed."""
+    return not record.read(cib, record.SERVED) or find_gaps(role, cib, declared) != {}
+
+
 def prepare_start(force: bool = False) -> None:
     """A person has asked for Pacemaker's next start on this host. That start ends a stop by hand, and
     renews the record."""
@@ -105,6 +136,11 @@ def renew_record() -> None:
     """With what the service serves with, if Pacemaker has it on this host."""
     if is_installed():
         cmha_bounded.run(["sh", _SCRIPT, "renew-record"])
+
+
+def complete_record() -> None:
+    """With what it lacks, if the service runs on this host."""
+    cmha_bounded.run(["sh", _SCRIPT, "complete-record"])
 
 
 def end_stop() -> None:
