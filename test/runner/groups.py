@@ -12,6 +12,8 @@ import sys
 from fnmatch import fnmatchcase
 
 PLATFORMS = "bullseye trixie sysvinit rhel-9 rhel-10 sles-15 sles-16 ubuntu-24.04 ubuntu-26.04"
+# That the manual still has each promise; the quickest row; and one with a crash
+_SHORT_PROMISES = ("the_manual", "playbook", "missing_mount")
 
 
 def _booted(folder, *files):
@@ -41,6 +43,8 @@ GROUPS = {
     "main-job-older": _booted("smoke", "main_job"),
     "demo": _booted("smoke", "demo"),
     "short-cases": _booted("smoke"),
+    "promises-short": [f"test/booted/promises/test_promises.py::*{it}*" for it in _SHORT_PROMISES],
+    "promises": _booted("promises"),
     "takeover": ["test/booted/setup/test_adopt_others.py::test_a_pair_of_the_guide"],
     "one-server": _booted("setup", "one_server"),
     "orchestration": _booted("setup"),
@@ -101,7 +105,7 @@ GROUPS = {
 BY_THEMSELVES = ["older-salt", "older-salt-daemons", "salt-releases", "two-faults", "mutants"]
 
 ROWS = {
-    "test": ["unit", "integration", "main-job"],
+    "test": ["unit", "integration", "main-job", "promises-short"],
     "test-lab": [
         *("salt-daemons", "real-tools", "older-salt"),
         *("demo", "day-two", "main-job-rhel", "short-cases", "takeover", "healing-short"),

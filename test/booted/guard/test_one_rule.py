@@ -18,8 +18,7 @@ from stops_by_hand import is_held, stop_and_listen
 
 pytestmark = pytest.mark.lab
 
-OLD, NEW = "7.4.4", "7.13.1"
-PROPERTIES, DIRECTORY = f"/etc/{SERVER}/db.properties", f"/var/lib/{SERVER}"
+NEW = "7.13.1"
 DONE = (0, [])
 
 
@@ -40,44 +39,6 @@ def no_server_starts(lab):
     began = time.monotonic()
     yield
     assert planned_work.list_servers(lab, began) == []
-
-
-def screen(lab, *command):
-    return " ".join(lab.typed(*command)[1].split())
-
-
-def wait_for_refusal(lab, host, reason):
-    lab.on(host, "crm_resource", "--cleanup", "--node", host)
-    wait_for(lab, host, f'crm_mon -1 | grep -q "refused: .*{reason}"', 180)
-    at_rest(lab, host)
-
-
-def test_after_a_crash_a_standby_with_other_software_or_other_data_refuses(lab, hosts):
-    active, standby = hosts
-    assert f"cloudera={OLD} db-type=postgresql" in lab.cib(active)
-    planned_work.install(lab, NEW, [standby])
-    lab.on(standby, "sh", "-ec", f"systemctl disable {SERVER}; cp -a /etc/fstab {PROPERTIES} /root")
-    lab.on(standby, "sed", "-i", "s/db.name=.*/db.name=postgres/", PROPERTIES)
-    lab.on(standby, "sh", "-ec", f"sed -i '\\, {DIRECTORY} ,d' /etc/fstab; umount {DIRECTORY}")
-    assert (
-        screen(lab, "cmha.status", "cms").count(f"the start guard refuses a start on {standby}")
-        >= 3
-    )
-
-    lab.run("crash", active)
-    wait_for(lab, standby, "crm_mon -1 | grep -q 'refused: '", 180)
-    with no_server_starts(lab):
-        wait_for_reason(lab, standby, f"is {NEW} on {standby}")
-        assert f"{NEW} on {standby}" in screen(lab, "cmha.status", "cms")
-        planned_work.install(lab, OLD, [standby])
-        wait_for_refusal(lab, standby, "db.properties")
-        lab.on(standby, "cp", "-a", "/root/db.properties", PROPERTIES)
-        wait_for_refusal(lab, standby, "mounted")
-        assert f"guard refuses a start on {standby}" in screen(lab, "cmha.status", "cms")
-    lab.on(standby, "sh", "-ec", f"cp /root/fstab /etc; systemctl disable {SERVER}")
-    lab.run("boot", active)
-    assert acted(lab, "recover", "pair=cms")[0] == 0
-    assert healing.last_entry(lab, "cms", "refusal")["node"] == standby
 
 
 def test_a_stop_after_failed_starts_outlasts_the_retries_and_a_reboot(lab, hosts):

@@ -243,18 +243,6 @@ def test_a_reboot_does_not_hold(lab, active):
     assert healing.last_entry(lab, "cms", "stop") == last_stop
 
 
-def test_a_stop_by_hand_outlasts_a_crash_of_its_host(lab, active):
-    lab.on(active, "systemctl", "stop", SERVER)
-    lab.run("crash", active)
-    wait_for(lab, peer(active), f"crm_mon -1 | grep -q '{SERVER}.*Started {peer(active)}'")
-    rejoined(lab, active)
-    assert ([processes(lab, host, JAVA) for host in CMS], codes(lab)) == ([[], []], [HELD])
-    lab.on(active, "systemctl", "start", SERVER, check=False)  # Pacemaker chooses the host
-    at_rest(lab, active, 180)
-    served(lab, active_node(lab))
-    assert (is_held(lab, active), faults(lab)) == (False, [])
-
-
 def test_a_host_whose_cluster_has_died_meanwhile_rejoins_without_a_restart(lab, active):
     lab.on(active, "systemctl", "stop", SERVER)
     lab.on(

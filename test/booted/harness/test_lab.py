@@ -271,7 +271,7 @@ def test_a_state_that_nobody_knows(small):
     code, line = said(small.run("restore", "naked", check=False))
     assert (code, line) == (
         USAGE,
-        "restore: usage: restore bare|prepared|converged|site [cms|mgmt]",
+        "restore: usage: restore bare|prepared|converged|site|readme [cms|mgmt]",
     )
 
 

@@ -4,6 +4,7 @@
     prepared   the cluster's packages are installed, by the formula; nothing is configured
     converged  verified pairs, by the orchestration
     site       the same, with all that site.py adds
+    readme     such a site, built in the manual's order with README's pillar; it needs the third host
 
 A state is made once, and what it came from is kept in a snapshot. A lab that was put back is looked at before
 anybody works with it: it has to show what the saved one showed.
@@ -15,7 +16,7 @@ import re
 import shutil
 import subprocess
 
-from . import cloudera, fencing, hosts, inside, minions, orders, site, snapshots, waiting
+from . import cloudera, examples, fencing, hosts, inside, minions, orders, site, snapshots, waiting
 from .disk import Base, service_of
 from .settings import (
     LAB,
@@ -29,7 +30,7 @@ from .settings import (
     check_suite,
 )
 
-STATES = ("bare", "prepared", "converged", "site")
+STATES = ("bare", "prepared", "converged", "site", "readme")
 USAGE = f"restore {'|'.join(STATES)} [{'|'.join(PAIRS)}]"
 
 START_TIME = 600
@@ -156,7 +157,9 @@ def make(program, *words):
 
 
 def _snapshot(lab, state):
-    recipe = site.haproxy_recipe() if state == "site" else ""
+    recipe = site.haproxy_recipe() if state in ("site", "readme") else ""
+    if state == "readme":
+        recipe += examples.in_the_lab("smallest")
     return snapshots.of(lab, state, bases(lab), formula=state != "bare", recipe=recipe)
 
 
@@ -198,6 +201,22 @@ def _make_site(lab):
     site.declare(lab)
     _salt(lab, minions.WARM, "salt-run", "state.orch", "cmha.orchestrate")
     site.build(lab)
+    _wait_until_good(lab)
+
+
+def _make_readme(lab):
+    _make_bare(lab)
+    cloudera.install(lab, lab.hosts)
+    site.provide(lab)
+    # As a real role does. The stand-in's own refusal would hide a start that the guard has let through.
+    anew = "echo EMPTY_STORE=anew >>/etc/default/cloudera-scm-agent"
+    hosts.run_on_each(lab, lab.only("mgmt").hosts, "sh", "-c", anew)
+    (lab.directory / "pillar" / "cmha.sls").write_text(examples.in_the_lab("smallest"))
+    _salt(lab, minions.WARM, "salt-run", "state.orch", "cmha.orchestrate")
+    _wait_until_good(lab)
+
+
+def _wait_until_good(lab):
     until_good = f"until {minions.WARM} salt-run cmha.status; do sleep 2; done"
     _salt(lab, "timeout", str(START_TIME), "sh", "-c", until_good)
 
@@ -213,6 +232,7 @@ _MAKE = {
     "prepared": _make_prepared,
     "converged": _make_converged,
     "site": _make_site,
+    "readme": _make_readme,
 }
 
 
