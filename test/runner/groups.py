@@ -28,7 +28,12 @@ def _integration(*files):
 GROUPS = {
     # the slow ones of test/unit and test/integration
     "salt-daemons": _integration(
-        "new_code", "environments", "salt_release", "many_sites", "orchestration_at_the_master"
+        "new_code",
+        "environments",
+        "gitfs_cache",
+        "salt_release",
+        "many_sites",
+        "orchestration_at_the_master",
     ),
     "real-tools": [
         *_integration("crm_tools", "crm_forecast", "round_trip", "adopt_round_trip"),

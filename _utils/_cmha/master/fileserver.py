@@ -9,6 +9,10 @@ import salt.utils.yaml
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import salt_internals
 
+# The directories of the file server that hosts and this master get the formula from
+_STATE_FILES = "cmha/"
+_MODULES = tuple(f"_{kind}/" for kind in {*cmha_code.KINDS, *cmha_code.OF_MASTER})
+
 
 def defaults(opts, saltenv):
     """
@@ -23,6 +27,7 @@ def defaults(opts, saltenv):
     hasn't got it.
     """
     with salt_internals.file_server(opts) as files:
+        salt_internals.keep_gitfs_directories(opts, saltenv, cmha_code.tables())
         paths = [files.find_file(name, saltenv)["path"] for name in cmha_code.tables()]
     if not paths[0]:
         return None, None
@@ -40,6 +45,25 @@ def environments(opts):
     """
     with salt_internals.file_server(opts) as files:
         return sorted(files.envs())
+
+
+def fill_gitfs_cache(opts: dict, saltenv: str) -> None:
+    """
+    Put the formula into gitfs's cache before hosts ask for it. The master's workers would otherwise race to
+    make its directories and to write its files. ``code`` fetches the modules.
+
+    opts, saltenv
+        See ``defaults``.
+    """
+    if not salt_internals.has_gitfs(opts):
+        return
+    with salt_internals.file_server(opts) as files:
+        listed = files.file_list({"saltenv": saltenv, "fsbackend": "gitfs"})
+        state_files = [name for name in listed if name.startswith(_STATE_FILES)]
+        module_files = [name for name in listed if name.startswith(_MODULES)]
+        salt_internals.keep_gitfs_directories(opts, saltenv, state_files + module_files)
+        for name in state_files:
+            files.find_file(name, saltenv)
 
 
 def modules(opts, saltenv):

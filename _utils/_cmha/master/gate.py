@@ -29,10 +29,11 @@ class Gate:
         return [host for host in hosts if host not in self.passed]
 
     def read_served(self, opts: dict[str, Any]) -> tuple[str, bool]:
-        """``fileserver.code``, read once."""
+        """``fileserver.code``, read once. A command that acts asks for it before hosts get any files."""
         saltenv = opts.get("saltenv") or "base"
         with self._one_thread:
             if saltenv not in self._served:
+                fileserver.fill_gitfs_cache(opts, saltenv)
                 self._served[saltenv] = fileserver.code({**opts, "saltenv": saltenv})
             return self._served[saltenv]
 

@@ -36,6 +36,7 @@ import salt.utils.master
 import salt.utils.mine
 import salt.utils.minions
 import salt.utils.user
+import salt.utils.verify
 import salt.version
 from salt.exceptions import SaltException
 
@@ -187,6 +188,37 @@ def file_server(opts: Opts) -> Iterator[Any]:
     finally:
         if hasattr(files, "destroy"):  # since 3006.26, 3007.15 and 3008.2
             files.destroy()
+
+
+def has_gitfs(opts: Opts) -> bool:
+    return "gitfs" in opts.get("fileserver_backend", ())
+
+
+def keep_gitfs_directories(opts: Opts, saltenv: str, files: Collection[str]) -> None:
+    """
+    Make the directories that gitfs's cache needs for these files, and keep its updates from removing them.
+
+    gitfs looks whether a directory exists, and then makes it. Of two processes that do so at once, one
+    raises, and its minion hears that the file doesn't exist. Each update also removes the hashes of all files
+    that ``base`` lacks, whatever their environment, and a minute later the directories that are still empty.
+    A link to a directory counts as content, and is never removed. Seen in 3006.29, 3007.16 and 3008.4.
+    """
+    if not has_gitfs(opts):
+        return
+    cache = os.path.join(opts["cachedir"], "gitfs")
+    for directory in {os.path.join(saltenv, os.path.dirname(file)) for file in files}:
+        contents, hashes = (
+            salt.utils.verify.clean_path(os.path.join(cache, part), directory, subdir=True)
+            for part in ("refs", "hash")
+        )
+        if not (contents and hashes):
+            continue
+        # Usually the link exists already. gitfs itself replaces a file that is in the way, and reports
+        # a cache that it can't write to.
+        with contextlib.suppress(OSError):
+            os.makedirs(contents, exist_ok=True)
+            os.makedirs(hashes, exist_ok=True)
+            os.symlink(os.curdir, os.path.join(hashes, "cmha-keep"))
 
 
 def sync_master(opts: Opts, kind: str) -> None:

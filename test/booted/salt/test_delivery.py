@@ -2,6 +2,7 @@
 package that spm built, or by gitfs."""
 
 import re
+import shutil
 import subprocess
 import sys
 
@@ -34,12 +35,14 @@ def by_spm(lab, _shared):
 
 
 def by_gitfs(lab, shared):
-    """Returns the master's settings. It gets the pygit2 that the page names, beside its read-only Salt."""
+    """Returns the master's settings. It gets the pygit2 that the page names, beside its read-only Salt. Its
+    workers lose each race for a directory of gitfs's cache."""
     page = (FORMULA / "docs/install.md").read_text()
     (pygit2,) = re.findall(r"salt-pip install (\S+) +# Salt 3008", page)
     for_master = ["--python-version=3.11", "--only-binary=:all:", f"--target={shared}/pygit2"]
     pip = [sys.executable, "-m", "pip", "--quiet", "install", *for_master]
     subprocess.run([*pip, pygit2], check=True)
+    shutil.copy(FORMULA / "test/support/gitfs_race/sitecustomize.py", shared / "pygit2")
     for program in ("/usr/local/bin/salt-master", "/usr/local/bin/salt-run"):
         real = lab.on("master", "readlink", program)
         wrapper = f'#!/bin/sh\nPYTHONPATH={SHARED}/pygit2 exec {real} "$@"\n'
