@@ -51,6 +51,15 @@ def test_a_site_of_1a355788_has_no_third_host_to_find_and_no_watchdog_to_warn_of
     assert pause.advise_on_network("east", pairs) is None
 
 
+def test_a_site_of_e2d3b404_has_its_third_host_and_its_watchdogs(formula, opts):
+    entry = json.loads((formula / "test/data/released/stored/site-e2d3b404.json").read_text())
+    salt.cache.factory(opts).store("cmha/sites", "east", entry)
+    pairs = site_cache.recall(opts)["east"]["site"]["pairs"]
+    for then, now in zip(entry["site"]["pairs"], pairs, strict=True):
+        assert {key: now[key] for key in then} == then
+        assert (now["finds_device"], now["resets_without_quorum"]) == (True, True)
+
+
 def test_a_new_key_of_a_pair_makes_the_master_forget_nothing(opts, cached, monkeypatch):
     monkeypatch.setattr(site_list, "OUTLINED", site_list.OUTLINED | {"new"})
     assert [pair["new"] for pair in site_cache.recall(opts)["east"]["site"]["pairs"]] == [
