@@ -1,10 +1,9 @@
 #!jinja|yaml
 # No step of the guide: Pacemaker's alerts become events of Salt. The alert itself is part of the cluster's
 # configuration (pacemaker:alerts:cmha); here is what it calls on each host, and what that leads to.
+{% if 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}{% else %}
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
-{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 include:
   - cmha.packages
@@ -82,5 +81,6 @@ cmha watch beacon:
         interval: 20
     - require:
       - file: cmha alert spool
+{% endif %}
 {% endif %}
 {% endif %}

@@ -2,10 +2,9 @@
 # Takes a host out of its cluster, after the cluster was stopped: salt-run cmha.clean does both, in order.
 # Its files are set aside, not deleted. The service keeps running where it runs; it starts at boot again
 # on the host that keeps it (pillar cmha_clean:keep), and on no other.
+{% if 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}{% else %}
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
-{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 include:
   - cmha.no_alerts
@@ -111,4 +110,5 @@ cmha {{ service }} at boot:
     - require:
       - cmha_corosync: cmha cluster is stopped before
 {% endfor %}
+{% endif %}
 {% endif %}

@@ -1,10 +1,9 @@
 #!jinja|yaml
 # Guide, "Change the Pacemaker cluster configuration" and "Add … as a … resource": one transaction, on one
 # host of the pair. It reaches the other by itself.
+{% if 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}{% else %}
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
-{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 {% set refusal = salt['cmha_host.ask']('cmha_takeover.refusal', cmha) %}
 {% if refusal %}
@@ -28,4 +27,5 @@ cmha cluster:
 {% for section, objects in cmha.pacemaker.items() if objects %}
     - {{ section }}: {{ data(objects) }}
 {% endfor %}
+{% endif %}
 {% endif %}

@@ -1,9 +1,8 @@
 #!jinja|yaml
 # Guide, "Firewall configuration": UDP 5404 and 5405, in and out.
+{% if 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}{% else %}
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
-{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 include:
   - cmha.packages
@@ -24,5 +23,6 @@ cmha firewall at boot:
     - rules: {{ data(cmha.rules) }}
     - save: {{ data(cmha.firewall.save) }}
     - saved: {{ data(cmha.iptables_saved) }}
+{% endif %}
 {% endif %}
 {% endif %}

@@ -1,6 +1,7 @@
 #!jinja|yaml
 # Highstate: safe at any time, on any host, on both at once. The cluster is configured where it runs, and
 # not started where it doesn't. The orchestration makes the changes that both hosts must get at the same time.
+{% if 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}{% else %}
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.by_ssh is defined %}
 
@@ -8,7 +9,6 @@ cmha by salt-ssh:
   salt_ssh.applied:
     - name: cmha
     - files: salt://cmha
-{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% elif cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 {% set course = salt['cmha_host.ask']('cmha_highstate.course', cmha) %}
 {% if course.hangs is defined %}
@@ -52,6 +52,7 @@ exclude:
 cmha SBD waits for the orchestration:
   test.show_notification:
     - text: {{ data('SBD stays as it is: ' ~ course.sbd_waits ~ '. To set up SBD, run: ' ~ cmha.orchestrate) }}
+{% endif %}
 {% endif %}
 {% endif %}
 {% endif %}

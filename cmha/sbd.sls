@@ -1,10 +1,9 @@
 #!jinja|yaml
 # Not in the guide: SBD, which ends its host when that was fenced by a disk, or has lost its quorum. It starts and
 # stops with Corosync, so nothing here starts it, and a cluster that runs gets it at its next start.
+{% if 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}{% else %}
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
-{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 {% set sbd, agent = cmha.fencing.sbd, cmha.pacemaker.primitives[cmha.resource].agent %}
 
 include:
@@ -86,6 +85,7 @@ cmha SBD starts with Corosync:
     - from_package: true
     - require:
       - cmha_sbd: cmha SBD's settings
+{% endif %}
 {% endif %}
 {% endif %}
 {% endif %}

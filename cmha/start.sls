@@ -2,10 +2,9 @@
 # Guide, "Restart Corosync … for the new configuration to take effect" and "Make sure that Pacemaker is
 # started … crm reports two nodes". The only file that starts the cluster; both hosts of a pair run it
 # at the same time, since each waits for the other.
+{% if 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}{% else %}
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
-{% elif 'cmha_host.ask' not in salt %}{% include 'cmha/outdated.jinja' %}
-{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 {# Both are certain to suit corosync.conf only now #}
 {% set sbd = 'cmha.sbd' if cmha.fencing.sbd else 'cmha.no_sbd' if cmha.get('sbd_can_go') else none %}
 {% if sbd %}
@@ -85,4 +84,5 @@ cmha corosync.conf is applied:
       - cmha_daemons: cmha corosync runs
     - require:
       - crm: cmha two nodes online
+{% endif %}
 {% endif %}
