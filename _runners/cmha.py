@@ -21,7 +21,7 @@ _cmha.refresh()
 from _cmha.util import release
 
 # Salt syncs this file and the library by two commands, and shows this as the reason why cmha isn't available
-_RELEASE = "202701-4"
+_RELEASE = "202701-5"
 if release.VERSION != _RELEASE:
     raise ImportError(
         f"this master has cmha's runner of {_RELEASE} and its library of {release.VERSION}; "

@@ -48,10 +48,6 @@ pacemaker:
   absent: {}
   purge: false
 
-# Those that cmha finds by itself, where pillar names none. Modules of before 2026-12-21 need it here.
-fencing:
-  packages: []
-
 alerts: true
 
 start_on_boot: never

@@ -19,15 +19,23 @@ start().cmd("saltutil.sync_all")
 minion, pillar = start(), {"cmha": json.loads(sys.argv[2])}
 print(json.dumps({sls: minion.cmd("state.show_sls", sls, pillar=pillar) for sls in sys.argv[3:]}))
 """
-# Those that the manual has a person apply
-FILES = ["cmha", "cmha.clean", "cmha.cluster", "cmha.start", "cmha.alerts", "cmha.firewall"]
+# Those that the manual has a person apply, and the one whose mistake could reset a host
+FILES = [
+    "cmha",
+    "cmha.clean",
+    "cmha.cluster",
+    "cmha.start",
+    "cmha.alerts",
+    "cmha.firewall",
+    "cmha.sbd",
+]
 
 
 @pytest.fixture
 def render(formula, tmp_path):
     """By state file, its states on a host with the modules of a release; or Salt's list of errors."""
 
-    def render(release, host, files, site=SITE):
+    def render(release, host, files):
         command = ["git", "archive", release, "_modules", "_states", "_utils"]
         archive = subprocess.run(command, cwd=formula, capture_output=True, check=False)
         if archive.returncode:
@@ -44,19 +52,19 @@ pillar_roots: {{base: ['{tmp_path}/pillar']}}
 grains: {{os: Debian, os_family: Debian, osmajorrelease: 12, init: systemd}}
 """
         )
-        command = [sys.executable, "-c", RENDER, tmp_path / "minion", json.dumps(site), *files]
+        command = [sys.executable, "-c", RENDER, tmp_path / "minion", json.dumps(SITE), *files]
         return json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
 
     return render
 
 
-def test_a_host_of_the_last_release_is_told_to_sync_before_it_changes_sbd(render):
-    site = {**SITE, "fencing": {"sbd": {"SBD_DEVICE": "/dev/disk/by-id/shared"}}}
-    states = render(releases.LAST, "cms1", ["cmha.sbd"], site)["cmha.sbd"]
-    assert "salt cms1 saltutil.sync_all" in str(states)
+def test_a_host_of_the_last_release_gets_its_states_or_is_told_to_sync(render):
+    for sls, states in render(releases.LAST, "cms1", FILES).items():
+        assert isinstance(states, dict), (sls, states)
+        assert "cmha pillar" not in states, (sls, states)
 
 
-@pytest.mark.parametrize("release", ["067bcce", "f5937e2a", releases.LAST])
+@pytest.mark.parametrize("release", ["ca57d25", "1a355788"])
 def test_a_host_with_older_modules_is_told_to_sync(render, release):
     for sls, states in render(release, "cms1", FILES).items():
         assert len(states) == 1, sls

@@ -21,7 +21,7 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from facts import FLAGS, health
+from facts import FLAGS, answer, health
 
 from _cmha.actions import second_look
 from _cmha.checks import status
@@ -290,6 +290,13 @@ class World:
         if settings.get("knocks"):
             second_look.try_ports([(self.pair, facts)])
         return to_plain(status.judge(self.pair, facts, {}))
+
+    def fitness_of_new_pair(self):
+        """What the hosts of the last status would answer to preflight, before they have a cluster."""
+        return {
+            name: answer("cmha_host.fitness", needs=needs, database=None)
+            for name, needs in self.needs.items()
+        }
 
     def ask(self, hosts, function, *arguments):
         """As the master does."""

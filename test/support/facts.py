@@ -77,10 +77,18 @@ NEEDS = {
             "owner": 497,
             "free": 10**10,
             "read_only": False,
-            "source": {"device": "nas", "path": "/cms", "address": "192.0.2.5"},
+            "source": {"device": "nas", "path": "/cms", "address": "192.0.2.5", "kind": "nfs4"},
         }
     },
-    "files": {"/etc/db-ca.pem": {"use": "trust", "fault": None, "ends": 10**10, "keys": ["0f"]}},
+    "files": {
+        "/etc/db-ca.pem": {
+            "use": "trust",
+            "fault": None,
+            "ends": 10**10,
+            "keys": ["0f"],
+            "names": [],
+        }
+    },
     **dict.fromkeys(("server", "agent", "identity", "listening")),
     "reach": {"to": "db1.example.com:5432", "fault": None},
     "admission": {"to": "db1.example.com:5432", "refusal": None, "instance": "scm 1700000000"},
@@ -128,6 +136,7 @@ _ANSWERS = {
         "corosync_lacks": [],
         "device_silent": None,
         "device_is_new": True,
+        "device_host": None,
         "own_failover": False,
         "adopts": [],
         "protection": {"loopback": None, "disabled_in": None},
@@ -355,7 +364,16 @@ def health(cluster, **changes):
     good = {**answer("cmha_host.health"), "pillar": None, "disks": {}, "pacemaker": None}
     quiet = {name: [] for name, value in good.items() if isinstance(value, list)}
     seen = cluster and {**good["cluster"], "fencings": [], **cluster}
-    return as_sent({**good, **quiet, "device": None, "cluster": seen, **changes})
+    if seen:
+        seen["resources"] = {name: resource(**each) for name, each in seen["resources"].items()}
+    said = {**good, **quiet, "device": None, "cluster": seen, **changes}
+    return as_sent({**said, "service": {"left": False, "unfit": False, **said["service"]}})
+
+
+def resource(started, **fields):
+    """A resource of a host's cluster, but for what no test cares for."""
+    usual = {"agent": None, "target_role": None, "roles": dict.fromkeys(started, "Started")}
+    return {**usual, "started": started, **fields}
 
 
 def as_sent(said):

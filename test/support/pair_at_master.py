@@ -51,6 +51,7 @@ class Pair:
             "cmha_causes.causes": lambda host: {"logs": {}, "service": self.services[host]},
             "cmha_move.move": self.move,
             "cmha_host.pending": lambda host, planned: {
+                **facts.NOTHING_WAITS,
                 "corosync": self.planned,
                 "sbd": self.planned_sbd,
             },

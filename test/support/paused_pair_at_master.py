@@ -40,7 +40,8 @@ def pair(pair, monkeypatch):
         answer["needs"] = {**copy.deepcopy(facts.NEEDS), "packages": {PACKAGE: pair.versions[host]}}
         answer["answers"] = answer["answers"] and not pair.is_starting
         answer["pause"] = pair.mark and pause_mark.decode(pair.mark)
-        return {**answer, **pair.more.get(host, {})}
+        more = pair.more.get(host, {})
+        return {**answer, **more, "service": {**answer["service"], **more.get("service", {})}}
 
     def describe_work(host):
         if not pair.mark:

@@ -156,7 +156,7 @@ class Host(simulated_minions.Host):
         }
 
     def _cmha_look_everything(self, _):
-        seen = {**super()._cmha_look_everything(_), "files": None}
+        seen = super()._cmha_look_everything(_)
         if self.runs:
             changes = dict(self._list_changes(is_test=True))
             seen.update(to_do=list(changes), files=[each["__sls__"] for each in changes.values()])

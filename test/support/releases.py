@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-LAST = "1a355788"
+LAST = "e2d3b404"
 _ROOT = Path(__file__).parents[2]
 
 

@@ -29,7 +29,7 @@ def example(shape):
     if isinstance(shape, EachOf):
         return {"cms1": example(shape.shape)}
     if isinstance(shape, Text):
-        return next(filter(shape.form.fullmatch, ("a", "/a", "1.0")))
+        return next(filter(shape.form.fullmatch, ("a", "/a", "1.0", "out")))
     return 0 if shape is TIME else shape()
 
 

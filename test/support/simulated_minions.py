@@ -124,10 +124,11 @@ class Host:
         )
 
     def _cmha_look_everything(self, _):
-        seen = dict.fromkeys(("to_do", "pending", "health"))
+        seen = dict.fromkeys(("to_do", "files", "pending", "health"))
         if self.runs:
             seen = {
                 "to_do": [],
+                "files": [],
                 "pending": self._cmha_host_pending(_),
                 "health": self._cmha_host_health(_),
             }

@@ -56,7 +56,8 @@ class Hosts:
         fitness = self.functions["cmha_host.fitness"](minion, **environment)
         if not isinstance(fitness, dict):
             return fitness
-        return {"fitness": fitness, "to_do": None, "pending": None, "health": None, "spent": 0}
+        unseen = dict.fromkeys(("to_do", "files", "pending", "health"))
+        return {"fitness": fitness, **unseen, "spent": 0}
 
     def _returns(self, tgt, fun, arg, kwarg):
         for minion in tgt:

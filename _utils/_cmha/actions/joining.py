@@ -143,7 +143,7 @@ class Joining:
             peer_host
         ]
         # with cmha's corosync.conf the host would count as taken over
-        accidents = list(takeover.to_findings(planned.get("takeover", {}), [peer_host]))
+        accidents = list(takeover.to_findings(planned["takeover"], [peer_host]))
         if accidents:
             raise HostError.of(*accidents)
         risks = {
@@ -155,13 +155,12 @@ class Joining:
                 text = f"{daemon} on {peer} differs from pillar in {keys}, so {risk}"
                 advice = f"run the orchestration, which starts the cluster on {name} and updates both hosts"
                 raise HostError.of(Finding("pillar-drift", ERROR, text, advice, peer_host))
-        if planned.get("key"):
+        if planned["key"]:
             self._compare_keys(name, peer, planned["key"])
 
     def _compare_keys(self, name: str, peer: str, peers_key: OwnKey) -> None:
         host, peer_host = self._action.host_of[name], self._action.host_of[peer]
-        # a host whose modules are older says nothing of its key
-        key = self._action.master.need([host], "cmha_host.pending")[host].get("key")
+        key = self._action.master.need([host], "cmha_host.pending")[host]["key"]
         if not peers_key["is_awaited"]:
             is_same = key and key["fingerprint"] == peers_key["fingerprint"]
             self._key_sender = None if is_same else peer_host

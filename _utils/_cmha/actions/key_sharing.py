@@ -26,7 +26,7 @@ _NEW = "new"
 
 def find_unshared(answers: Mapping[str, Mapping[str, Any]]) -> Keys:
     """The keys of a pair's hosts, if one is missing or they differ; by ``Fitness`` or ``Pending``."""
-    keys = {host: each["key"] for host, each in answers.items() if each.get("key")}
+    keys = {host: each["key"] for host, each in answers.items() if each["key"]}
     fingerprints = {each["fingerprint"] for each in keys.values()}
     is_shared = len(fingerprints) == 1 and None not in fingerprints
     return {} if len(keys) < len(answers) or is_shared else keys

@@ -114,9 +114,9 @@ def _describe(site: Mapping[str, Any], pair: Pair, look: Mapping[str, Any]) -> P
 def _collect_files_to_do(answers: Sequence[Mapping[str, Any] | None]) -> set[str] | None:
     files: set[str] = set()
     for answer in answers:
-        if not answer or answer["to_do"] is None or (answer["to_do"] and not answer.get("files")):
+        if not answer or answer["to_do"] is None or (answer["to_do"] and not answer["files"]):
             return None
-        files.update(answer.get("files") or ())
+        files.update(answer["files"] or ())
     return files
 
 

@@ -395,7 +395,7 @@ def _refuse_again(pending):
 
 
 def _other_disks(pending):
-    return cmha_sbd.not_shared({host: each.get("disks", {}) for host, each in pending.items()})
+    return cmha_sbd.not_shared({host: each["disks"] for host, each in pending.items()})
 
 
 def _refuse_other_disks(pending):
@@ -428,7 +428,7 @@ def _refuse_downgrade(pending):
     """An earlier Pacemaker can't join a later one, nor change what that has written: the cluster's
     configuration would stay as it is, in maintenance mode."""
     for host, each in pending.items():
-        for name in each.get("downgrades", ()):
+        for name in each["downgrades"]:
             if name.startswith("pacemaker"):
                 change = each["packages"][name]
                 raise HostError.of(
@@ -454,7 +454,7 @@ def _something(pending):
 
 
 def _ends_sbd(pending):
-    return pending.get("sbd", {}).get("SBD", {}).get("new", True) is None
+    return pending["sbd"].get("SBD", {}).get("new", True) is None
 
 
 def _how(pendings):

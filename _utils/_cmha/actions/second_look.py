@@ -53,8 +53,8 @@ def await_names(
     """
     For an action: the verdict of a name server, or of the database on a login, that was too late for status.
 
-    ``known`` keeps the answers, so that an action waits once while that lateness lasts. A host of an earlier
-    release can't be asked, and keeps its warning.
+    ``known`` keeps the answers, so that an action waits once while that lateness lasts. A host that doesn't
+    answer keeps its warning.
     """
 
     def ask(whom: str, kinds: set[str], *question: Any) -> list[tuple[Needs, Any]]:

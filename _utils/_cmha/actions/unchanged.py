@@ -126,9 +126,9 @@ def _begins(pair, answers):
     """Each step has state files of its own, but for the first, which has all others."""
     files = set()
     for answer in answers:
-        if answer["to_do"] and not answer.get("files"):
+        if answer["to_do"] and not answer["files"]:
             return None
-        files.update(answer.get("files") or ())
+        files.update(answer["files"] or ())
     _, *later = cmha_steps.state_files(pair)
     return next((name for name in later if name in files), None) if files <= set(later) else None
 

@@ -177,7 +177,7 @@ def adopt(
             f"corosync.conf has no cluster_name. The orchestration sets it to {name}, and restarts Corosync "
             "while the service keeps running."
         )
-    notes += _on_daemons(survey["at_boot"], survey.get("sbd", {}))
+    notes += _on_daemons(survey["at_boot"], survey["sbd"])
     pillar["pairs"] = {name: {key: each for key, each in pair.items() if each != {}}}
     return Adoption({"cmha": pillar}, notes)
 

@@ -58,7 +58,7 @@ def warn_of_moved_name(
             f"database, nothing is lost; to end this warning, {_advise_on_restart(pair, is_built)}"
         )
         finding = Finding("database-name-moved", WARNING, text, advice, host, subject=moved["name"])
-        if moved.get("has_one_address") and each.get("answers") is not False:
+        if moved["has_one_address"] and each.get("answers") is not False:
             finding = finding.concerning(Concern.NO_RESTART)
         yield finding.concerning(Concern.STOP)
 

@@ -85,7 +85,7 @@ def _judge(host: str, failed: FailedStart, facts: Facts, report: Report) -> str:
 def _is_named(host: str, failed: FailedStart, facts: Facts, report: Report) -> bool:
     if failed["verdict"] is not None:  # a fault that comes after the first look isn't the cause
         return failed["verdict"] == NAMED
-    return bool(standby.why_unfit(report, host) or facts[host]["service"].get("unfit"))
+    return bool(standby.why_unfit(report, host) or facts[host]["service"]["unfit"])
 
 
 def _has_failed_too(failed: FailedStart, peer: str, facts: Facts, report: Report) -> bool:

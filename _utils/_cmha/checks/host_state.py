@@ -76,7 +76,7 @@ _FINDINGS = {
     WITHOUT_MODULES: Finding(
         "modules-missing",
         findings.ERROR,
-        "{host} doesn't have the Salt function {function} yet",
+        "{host} doesn't have cmha's modules, or has older ones that can't answer {function}",
         "run salt-run cmha.preflight, which syncs cmha's modules to that host",
     ),
     ANOTHER_VERSION: Finding(

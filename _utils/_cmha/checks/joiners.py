@@ -52,7 +52,7 @@ def find_for_preflight(
     if all(facts[host].get("paused") for host in members or facts):
         return []
     installed = {
-        host: Installed(needs["packages"], needs.get("unfinished", []))
+        host: Installed(needs["packages"], needs["unfinished"])
         for host, each in facts.items()
         if (needs := each.get("needs"))
     }
@@ -66,7 +66,7 @@ def _is_checked(pair: Pair, skipped: Collection[str]) -> bool:
 
 
 def _is_member(facts: Fitness) -> bool:
-    return facts["cluster"]["runs"] == "this pair" and bool(facts.get("pacemaker_runs", True))
+    return facts["cluster"]["runs"] == "this pair" and facts["pacemaker_runs"]
 
 
 def _find_wrong_servers(
@@ -80,7 +80,7 @@ def _find_wrong_servers(
         if host not in hosts or host in active:
             continue
         expected, where = _expect(installed, host, active, last_served)
-        # a host with an older cmha names no packages
+        # a host names no packages before their installation, or if it was late to list them
         expected = {name: each for name, each in expected.items() if name in own.versions}
         if not gate.suits_database(own.versions, bool(own.unfinished), expected):
             found.append(_describe(host, own, expected, where))

@@ -18,7 +18,7 @@ def find_lost_packets(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     """``facts`` has by host a mapping with ``packets``, see ``corosync_mtu.probe``."""
     by_link: dict[int, dict[str, Probe]] = {}
     for host, answer in facts.items():
-        for probed in answer.get("packets", ()):
+        for probed in answer["packets"]:
             by_link.setdefault(probed["link"], {})[host] = probed
     for number, ends in sorted(by_link.items()):
         losing = [host for host, end in ends.items() if _has_lost(end)]

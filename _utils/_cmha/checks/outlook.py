@@ -256,7 +256,7 @@ def twice(view, survival):
         See ``survival_of``, and what it returned.
     """
     foreseen = any(each["takes_over"] for each in survival.values())
-    return view.get("twice", []) if view and foreseen else []
+    return view["twice"] if view and foreseen else []
 
 
 def maintenance_finding(pair, view):

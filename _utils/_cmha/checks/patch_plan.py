@@ -16,7 +16,7 @@ HELD, STUCK, PAST_MASTER = (
     "can't be installed: ",
     "newer than the master's Salt ",
 )
-# The one obstacle that a state may overcome. Each release's hosts begin that reason so.
+# The one obstacle that a state may overcome. A host begins that reason so.
 NEEDS_REMOVAL = "it needs the removal of "
 _UPGRADE = 'to upgrade it, follow "Backup, restore, upgrade and rollback" in docs/operations.md'
 # Salt's words for failures that no earlier state can cure

@@ -246,12 +246,12 @@ _FOR_SILENT_QNETD = (
 
 def _device(case):
     """A new one, that the running pair would get."""
-    return _of_silent_device(case, lambda fact: fact.get("device_is_new", True))
+    return _of_silent_device(case, lambda fact: fact["device_is_new"])
 
 
 def _known_device(case):
     """Both hosts have the quorum without its vote."""
-    return _of_silent_device(case, lambda fact: not fact.get("device_is_new", True))
+    return _of_silent_device(case, lambda fact: not fact["device_is_new"])
 
 
 def _of_silent_device(case, is_meant):
@@ -278,7 +278,7 @@ def _of_silent_device(case, is_meant):
 
 def _second_servers(case):
     """Nobody may ignore it: when its cluster starts, Pacemaker finds the service twice, and restarts it."""
-    served = {node for each in case.facts.values() for node in each.get("started", ())}
+    served = {node for each in case.facts.values() for node in each["started"]}
     stop = cmha_service.how_to_stop(case.pair)
     for node in case.pair["nodes"]:
         # of a host that has left in order, Pacemaker still says what ran there
@@ -418,7 +418,7 @@ def _versions(case):
 
 def _version(facts, name):
     """The version that is there, or else the one that an installation would bring."""
-    return facts[name] or facts.get("to_come", {}).get(name)
+    return facts[name] or facts["to_come"].get(name)
 
 
 def _differ(found, facts, name):
@@ -490,7 +490,7 @@ def _changed_database(case):
 
 
 def _databases(case):
-    found = {host: scm_database.of_answer(each) for host, each in case.facts.items()}
+    found = {host: each["database"] for host, each in case.facts.items()}
     return scm_database.different(found) + scm_database.mortal(case.pair["nodes"], found)
 
 
@@ -565,7 +565,7 @@ def _misunderstood(case):
     """What the agents don't know, Pacemaker would pass on all the same."""
     hosts = {}
     for host, each in case.facts.items():
-        for line in each.get("misunderstood", ()):
+        for line in each["misunderstood"]:
             hosts.setdefault(line, []).append(host)
     return [
         Finding(
@@ -640,7 +640,7 @@ def _rules_that_nothing_loads(case):
     return [
         finding.on(host)
         for host, each in case.facts.items()
-        for finding in host_findings.from_json(each.get("rules_not_loaded", ()))
+        for finding in host_findings.from_json(each["rules_not_loaded"])
     ]
 
 

@@ -40,7 +40,7 @@ def find_open_traffic(case: Any) -> Iterator[Finding]:
     """Pillar has chosen that, or the pair is older than its first orchestration with a key."""
     open_hosts = [facts for facts in case.facts.values() if not facts["authenticated"]]
     if open_hosts:
-        is_awaited = all(facts.get("key") for facts in open_hosts)
+        is_awaited = all(facts["key"] for facts in open_hosts)
         yield Finding(
             "no-authentication",
             WARNING,
@@ -52,7 +52,7 @@ def find_open_traffic(case: Any) -> Iterator[Finding]:
 
 def find_other_keys(case: Any) -> Iterator[Finding]:
     """Pillar has none: each host goes by its own file."""
-    keys = [facts["key"]["fingerprint"] for facts in case.facts.values() if facts.get("key")]
+    keys = [facts["key"]["fingerprint"] for facts in case.facts.values() if facts["key"]]
     if len(set(filter(None, keys))) > 1:
         yield Finding(
             "authkey-mismatch",

@@ -115,7 +115,7 @@ def forgotten(case):
     # what a stopped host has is as old as its last run: a peer that runs knows better
     absent = set(pacemaker["absent"].get("primitives", ()))
     by_host = {
-        host: sorted(set(each.get("fence_devices", ())) - absent)
+        host: sorted(set(each["fence_devices"]) - absent)
         for host, each in (running or case.facts).items()
     }
     hosts = [host for host, names in by_host.items() if names]
@@ -155,4 +155,4 @@ def _said_by_hosts(case, fact):
 
 def _there(case):
     """The names of the fence devices that the cluster has."""
-    return {name for each in case.facts.values() for name in each.get("fence_devices", ())}
+    return {name for each in case.facts.values() for name in each["fence_devices"]}

@@ -16,7 +16,7 @@ _REBUILDS = ("AlmaLinux", "CentOS", "CentOS Stream", "Rocky")
 
 def find_unavailable_pacemaker(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     for host, each in facts.items():
-        package = _state_of_package(each)
+        package = each["pacemaker_package"]
         if package == MISSING:
             text = f"no repository on {host} has the package pacemaker"
             yield Finding("pacemaker-unavailable", ERROR, text, _advise(each["platform"]), host)
@@ -24,14 +24,6 @@ def find_unavailable_pacemaker(facts: Mapping[str, Fitness]) -> Iterator[Finding
             text = f"{host} can't find the package pacemaker yet, so installing it may fail"
             advice = f"apply your state that adds the repository, or {_advise(each['platform'])}"
             yield Finding("pacemaker-unavailable", WARNING, text, advice, host)
-
-
-def _state_of_package(facts: Fitness) -> str:
-    """A host of an older release goes by package lists that may be stale."""
-    if facts["pacemaker"]:
-        return AVAILABLE
-    is_listed = facts.get("to_come", {}).get("pacemaker")
-    return facts.get("pacemaker_package") or (AVAILABLE if is_listed else DOUBTFUL)
 
 
 def _advise(platform: str) -> str:

@@ -19,10 +19,7 @@ def doubts(case: Any) -> list[Finding]:
 
 def keys_without_effect(case: Any) -> Iterator[Finding]:
     """Keys of corosync.conf that the Corosync on a host passes over."""
-    said = (
-        each.get("corosync") or each.get("to_come", {}).get("corosync")
-        for each in case.facts.values()
-    )
+    said = (each["corosync"] or each["to_come"].get("corosync") for each in case.facts.values())
     numbers = (re.search(r"[1-3]\.\d+(\.\d+)?", version or "") for version in said)
     for version in sorted({number[0] for number in numbers if number}):
         for key, why in _passed_over(case.pair.get("corosync", {}), version):

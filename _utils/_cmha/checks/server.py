@@ -15,15 +15,15 @@ Pair = Mapping[str, Any]
 def agree_on_agent(facts: Mapping[str, Fitness]) -> bool:
     """Whether the hosts come to one resource agent. A new host takes its peer's when it joins."""
     agents = {each["agent"] for each in facts.values()}
-    settled = {each["agent"] for each in facts.values() if not each.get("adopts")}
-    adopted = (settled <= {each["agent"], *each.get("adopts", ())} for each in facts.values())
+    settled = {each["agent"] for each in facts.values() if not each["adopts"]}
+    adopted = (settled <= {each["agent"], *each["adopts"]} for each in facts.values())
     return len(agents) <= 1 or (bool(settled) and all(adopted))
 
 
 def find_unprotected(facts: Mapping[str, ClouderaFacts]) -> Iterator[Finding]:
     """The hosts whose server would run on beside another one."""
     for host, each in facts.items():
-        protection = each.get("protection")
+        protection = each["protection"]
         if not protection:
             continue
         off = f"Cloudera Manager's built-in protection against a second server is off on {host}"

@@ -193,7 +193,7 @@ class _Look:
         if node not in self._facts:
             return True
         said = self._facts[node]["service"]
-        is_explained = said.get("left") or said.get("unfit") or self._facts[node]["frozen"]
+        is_explained = said["left"] or said["unfit"] or self._facts[node]["frozen"]
         return said["running"] is None and not is_explained
 
     def _is_unchecked(self, node: str) -> bool:

@@ -8,7 +8,6 @@ from dataclasses import replace
 from typing import Any, cast
 
 from _cmha.checks import roles
-from _cmha.cloudera import database as scm_database
 from _cmha.cloudera import fitness, needs_agent
 from _cmha.cloudera.inspected_host import Host
 from _cmha.util import commands
@@ -119,7 +118,7 @@ def warn_of_last_start(report: Report, running: Collection[str]) -> list[Finding
 
 
 def compares_databases(facts: Facts) -> bool:
-    """A host of the last release says only which database it has."""
+    """Whether the checks of the standby have the server's settings of both hosts."""
     return len(facts) > 1 and all(
         (needs := each.get("needs")) and needs["server"] for each in facts.values()
     )
@@ -127,7 +126,7 @@ def compares_databases(facts: Facts) -> bool:
 
 def find_running_hosts(pair: Pair, facts: Mapping[str, Fitness]) -> set[str]:
     """Where the service runs by preflight's facts, in a cluster or outside."""
-    started = {name for each in facts.values() for name in each.get("started", ())}
+    started = {name for each in facts.values() for name in each["started"]}
     active = {node["id"] for node in pair["nodes"] if node["name"] in started}
     return active | {host for host, each in facts.items() if each.get("outside")}
 
@@ -150,7 +149,7 @@ def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> list[Finding
         {**pair, "is_unbuilt": not is_built}, facts, active, pair["preflight"].get("skip", ())
     )
     # the check `database` compares them
-    if all(map(scm_database.of_answer, facts.values())):
+    if all(each["database"] for each in facts.values()):
         found = [each for each in found if each.code != "database-mismatch"]
     exists = not is_new(pair, facts)
     # at a new site, the orchestration starts the server after this check, and its database may come later too

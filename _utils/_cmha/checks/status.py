@@ -313,7 +313,7 @@ def _no_quorum(report):
 
 def _goes_on(view):
     """Whether what runs is kept without quorum, as always on Corosync 1.x, where a host alone has none."""
-    return view["cluster"].get("goes_on", False)
+    return view["cluster"]["goes_on"]
 
 
 def _split(resource, views):
@@ -375,7 +375,7 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
     found += dict.fromkeys(
         finding for each in of_node.values() for finding in host_findings.from_json(each["duel"])
     )
-    found += cmha_sbd.two_disks({name: each.get("disks", {}) for name, each in of_node.items()})
+    found += cmha_sbd.two_disks({name: each["disks"] for name, each in of_node.items()})
     found += _unsure(report, view, of_node)
     found += cmha_service.untold(pair, of_node)
     found += _databases(pair, of_node)
@@ -446,7 +446,7 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
 
 
 def _databases(pair, of_node):
-    databases = {name: scm_database.of_answer(each) for name, each in of_node.items()}
+    databases = {name: each["database"] for name, each in of_node.items()}
     found = [] if standby.compares_databases(of_node) else scm_database.different(databases)
     if "database" not in pair.get("ignored", ()):  # it may be a proxy
         found += scm_database.mortal(pair["nodes"], databases)

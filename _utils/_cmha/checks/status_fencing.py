@@ -40,18 +40,19 @@ def seen(cluster, facts):
     that Pacemaker is starting, or is about to start; ``is_manual``, if the pair has manual fencing.
     """
     if not cluster:
-        cluster, facts = {"resources": {}, "nodes": {}}, {}
+        cluster = {"resources": {}, "nodes": {}, "fencing": None, "fencings": []}
+        facts = {}
     of_them = {
         name: each
         for name, each in cluster["resources"].items()
-        if fence_agents.can_fence(each.get("agent"))
+        if fence_agents.can_fence(each["agent"])
     }
     stopped = [
-        name for name, each in of_them.items() if str(each.get("target_role")).lower() == "stopped"
+        name for name, each in of_them.items() if str(each["target_role"]).lower() == "stopped"
     ]
     last = {}
-    is_manual = cluster.get("fencing") and cluster.get("is_manual")
-    for event in cluster.get("fencings", []):  # the newest comes first
+    is_manual = cluster["fencing"] and cluster["is_manual"]
+    for event in cluster["fencings"]:  # the newest comes first
         # manual fencing is meant to fail
         if not is_manual or event["status"] == "success":
             last.setdefault(event["node"], {key: event[key] for key in event if key != "node"})
@@ -61,14 +62,14 @@ def seen(cluster, facts):
         if each["unfenced"]
     }
     unclean = {name: node for name, node in cluster["nodes"].items() if node["unclean"]}
-    in_vain = [name for name in unclean if _has_failed(name, cluster.get("fencings", []))]
-    due = {name for host in facts for name in facts[host].get("due_devices", ())}
+    in_vain = [name for name in unclean if _has_failed(name, cluster["fencings"])]
+    due = {name for host in facts for name in facts[host]["due_devices"]}
     starting = [name for name, each in of_them.items() if name in due and not each["started"]]
     return {
         **({"in_vain": in_vain} if in_vain else {}),
         **({"starting": starting} if starting else {}),
         **({"is_manual": True} if is_manual else {}),
-        "on": cluster.get("fencing"),
+        "on": cluster["fencing"],
         "devices": {name: each["started"] for name, each in of_them.items()},
         "stopped": stopped,
         "last": last,

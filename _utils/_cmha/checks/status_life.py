@@ -80,7 +80,7 @@ def _find_crash_loops(pair: Pair, facts: Facts) -> Iterator[Finding]:
 
 
 def _has_crash_loop(life: Life) -> bool:
-    return life["deaths"] >= LOOP_DEATHS or life.get("has_given_way", False)
+    return life["deaths"] >= LOOP_DEATHS or life["has_given_way"]
 
 
 def _is_acquitted(life: Life, facts: Facts) -> bool:
@@ -96,7 +96,7 @@ def _find_dying_roles(pair: Pair, facts: Facts) -> Iterator[Finding]:
         return
     for node in pair["nodes"]:
         fact = facts.get(node["name"])
-        deaths = fact.get("role_deaths", {}) if fact else {}
+        deaths = fact["role_deaths"] if fact else {}
         for role, count in sorted(deaths.items()):
             if count >= LOOP_DEATHS:
                 text = f"the role {role} has died {count} times in a row on {node['name']}"

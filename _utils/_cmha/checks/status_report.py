@@ -57,7 +57,7 @@ def build(
     facts = {
         host: its
         for host, its in facts.items()
-        if host not in copies or its["service"]["running"] or its["service"].get("left")
+        if host not in copies or its["service"]["running"] or its["service"]["left"]
     }
     facts = since_stop.add_to_needs(facts)
     views = {host: each for host, each in facts.items() if each["cluster"]}
@@ -95,7 +95,7 @@ def build(
         "depends": [
             Finding("depends-on-standby", WARNING, line, host=host)
             for host, each in facts.items()
-            for line in each.get("depends", [])
+            for line in each["depends"]
         ],
         "fencing": cmha_fenced.seen(cluster, facts),
         "failures": cluster["failures"] if cluster else [],
@@ -148,7 +148,7 @@ def _describe_wrong(fact):
 def _flags_of_resource(cluster, found, maintenance):
     if cluster and not found:
         return {"is_missing": True}
-    if found and not found.get("managed", True) and maintenance == "off":
+    if found and not found["managed"] and maintenance == "off":
         return {"is_unmanaged": True}
     return {}
 
@@ -164,7 +164,7 @@ def _others(cluster, resource):
     return [
         name
         for name, each in resources.items()
-        if name != resource and each["started"] and not fence_agents.is_one(each.get("agent"))
+        if name != resource and each["started"] and not fence_agents.is_one(each["agent"])
     ]
 
 
@@ -181,7 +181,7 @@ def _host(node, fact):
         "unfinished": needs.get("unfinished"),
         "certificates": certificates.list_ends(fact),
         "saved": fact.get("saved"),
-        "cannot_start": fact["service"].get("unfit"),
+        "cannot_start": fact["service"]["unfit"],
         "unmounted": {
             point: point in needs.get("failed_at_boot", ())
             for each in needs.get("directories", {}).values()

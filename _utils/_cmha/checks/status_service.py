@@ -101,7 +101,7 @@ def on_its_way(found):
     found
         See ``bad``.
     """
-    roles = found.get("roles", {}) if found else {}
+    roles = found["roles"] if found else {}
     return {node: role for node, role in roles.items() if role in _ON_ITS_WAY}
 
 
@@ -111,7 +111,7 @@ def with_own_starts(found, facts):
     starting = [node for node, fact in facts.items() if fact["service"].get("is_starting")]
     if not found or not starting:
         return found
-    return {**found, "roles": {**found.get("roles", {}), **dict.fromkeys(starting, "Starting")}}
+    return {**found, "roles": {**found["roles"], **dict.fromkeys(starting, "Starting")}}
 
 
 def is_young(pair, service, more=0):
@@ -236,12 +236,12 @@ def how_to_stop(pair):
 
 def _is_untold(fact):
     """Whether the agent gave no answer; of one that can't be asked, others tell."""
-    others = fact["service"].get("unfit") or fact["hangs"] or fact["frozen"]
+    others = fact["service"]["unfit"] or fact["hangs"] or fact["frozen"]
     return fact["service"]["running"] is None and not others
 
 
 def _is_half_there(fact):
-    return _is_untold(fact) and bool(fact["service"].get("left"))
+    return _is_untold(fact) and fact["service"]["left"]
 
 
 def _elsewhere(pair, where, running, found, to_tell):
@@ -286,7 +286,7 @@ def _elsewhere(pair, where, running, found, to_tell):
 
 
 def _is_managed(fact, resource):
-    return fact["cluster"]["resources"][resource].get("managed", True)
+    return fact["cluster"]["resources"][resource]["managed"]
 
 
 def _to_tell(pair, lost, facts):

@@ -80,7 +80,7 @@ def warn_of_drill(failed: str, command: str, has_lost_hosts: bool = False) -> Fi
 
 
 def _warn_of_stop_timeouts(pair: Pair, facts: Facts) -> Iterator[Finding]:
-    devices = sorted({name for each in facts.values() for name in each.get("hasty_devices", ())})
+    devices = sorted({name for each in facts.values() for name in each["hasty_devices"]})
     if not devices:
         return
     key = f"cmha:pairs:{pair['pair']}:pacemaker:primitives"

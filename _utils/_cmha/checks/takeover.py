@@ -164,7 +164,7 @@ def find_accidents(
     for kind in kinds:
         hosts_by_changes: dict[tuple[str, ...], list[str]] = {}
         for host, facts in facts_by_host.items():
-            changes = facts.get("takeover", {}).get(kind)
+            changes = facts["takeover"].get(kind)
             if changes and facts["cluster"]["is"] != "another":  # that has a line of its own
                 hosts_by_changes.setdefault(tuple(changes), []).append(host)
         for lines, hosts in hosts_by_changes.items():

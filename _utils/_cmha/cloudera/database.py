@@ -59,11 +59,6 @@ def before_options(text):
     return re.split(r"[?;&]|[,:\s]\w+=", text)[0].strip()
 
 
-def of_answer(answer):
-    """The database in a host's answer. A host of 202701-3 has one with ``servers`` in a field of its own."""
-    return answer.get("database_in_full") or answer.get("database")
-
-
 def place(database):
     """
     The first host of a database without its port; ``None`` where nobody can tell.

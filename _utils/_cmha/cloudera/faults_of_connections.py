@@ -117,13 +117,12 @@ def expired_and_refused(host: Host) -> Iterator[Fault]:
     if not host.admission or not host.admission["refusal"]:
         return
     to, own = host.admission["to"], list(faults_of_settings.expired(host))
-    # a host of an earlier release has only OpenSSL's words for it
-    if not host.admission.get("has_expired", "expired" in host.admission["refusal"]):
+    if not host.admission.get("has_expired"):
         # Java's alert doesn't say why it refuses a client's certificate
         refused = own if "has_expired" in host.admission else []
         yield from (each for each in refused if host.files[each.subject]["use"] == "certificate")
         return
-    end = host.needs.get("presented", {}).get(to)
+    end = host.needs["presented"].get(to)
     is_servers = end is not None and end < host.now
     if is_servers or not own:
         which = "the certificate" if is_servers else "a certificate in the chain"

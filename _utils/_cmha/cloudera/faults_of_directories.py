@@ -58,7 +58,7 @@ def _in_fstab(hosts: str, path: str, disk: Disk) -> Fault:
 
 def _unless_disk(advice: str, *directories: Directory) -> str:
     """An advice to mount is only for what two hosts may mount at once."""
-    kinds = (each["source"].get("kind", "") for each in directories if each["source"])
+    kinds = (each["source"]["kind"] for each in directories if each["source"])
     is_named = any(each.get("disk") for each in directories)
     return _FOR_A_DISK if is_named or any(it.startswith(_OF_DISKS) for it in kinds) else advice
 
@@ -133,7 +133,7 @@ def show_the_same(own: Directory, other: Directory, now: float) -> bool | None:
 
 def _are_two(*directories: Directory) -> bool:
     mounts = (each["source"] for each in directories)
-    kinds = {each.get("kind", "").rstrip("4") if each else "" for each in mounts}
+    kinds = {each["kind"].rstrip("4") if each else "" for each in mounts}
     inodes = {
         each["entries"]["."]["inode"] for each in directories if "." in each.get("entries", ())
     }

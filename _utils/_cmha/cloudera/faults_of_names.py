@@ -63,7 +63,7 @@ def would_get_peers_settings(host: Host, peer: Host) -> Iterator[Fault]:
     """Where the cluster mounts config.ini, a standby can't try what the file says."""
     if host.agent or not peer.agent or not host.is_mounted_by_cluster(CONFIG):
         return
-    address = peer.agent.get("listening_ip", "")
+    address = peer.agent["listening_ip"]
     if _is_only_peers(host, peer, address):
         text = f"listening_ip would make the agent on {host.name} listen on {peer.name}'s address {address}"
         yield Fault(_LISTENING, text, _ADVICE["listening_ip"])
@@ -82,7 +82,7 @@ def _is_only_peers(host: Host, peer: Host, address: str) -> bool:
 
 
 def _reporting_as_peer(host: Host, agent: Agent, name: str) -> Fault:
-    key = "reported_hostname" if agent.get("reported_hostname") else "listening_hostname"
+    key = "reported_hostname" if agent["reported_hostname"] else "listening_hostname"
     text = (
         f"{key} makes the agent on {host.name} report as {name}, so Cloudera Manager would look for its "
         "roles on the other host"
@@ -91,9 +91,9 @@ def _reporting_as_peer(host: Host, agent: Agent, name: str) -> Fault:
 
 
 def _find_listening_key(agent: Agent | None, seen: Listening) -> str:
-    if agent and "listening_ip" in agent:
+    if agent:
         return "listening_ip" if agent["listening_ip"] else "listening_hostname"
-    # a host of an earlier release doesn't tell that key
+    # the look at config.ini was late
     return "listening_ip" if is_address(seen["name"]) else "listening_hostname"
 
 

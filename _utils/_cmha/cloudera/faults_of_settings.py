@@ -91,7 +91,7 @@ def _ending(host: Host, before: float, verb: str) -> Iterator[Fault]:
 
 def presents_ending(host: Host) -> Iterator[Fault]:
     """A renewed certificate counts from the next start. The server's pair tells of the server's."""
-    for port, end in host.needs.get("presented", {}).items():
+    for port, end in host.needs["presented"].items():
         is_own = not host.reach or port != host.reach["to"]
         if is_own and end < host.now + _EXPIRY_WARNING_SECONDS:
             verb = "expired" if end < host.now else "expires"
@@ -109,8 +109,8 @@ def lacks_client_name(host: Host, peer: Host) -> Iterator[Fault]:
     fitting = {name, f"*.{name.partition('.')[2]}"}
     for path, own in host.files.items():
         other = peer.files.get(path)
-        is_used = not is_address(name) or (other and name in other.get("names", ()))
-        lacks_it = own.get("names") and fitting.isdisjoint(own["names"])
+        is_used = not is_address(name) or (other and name in other["names"])
+        lacks_it = own["names"] and fitting.isdisjoint(own["names"])
         if name and is_used and lacks_it and _is_auto_tls(host, path):
             text = f"the certificate {path} on {host.name} isn't valid for the name {name}, which clients use"
             yield Fault(name, text, "have the certificate reissued with that name included")

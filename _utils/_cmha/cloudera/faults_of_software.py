@@ -32,7 +32,7 @@ def newer_server(host: Host, peer: Host) -> Iterator[Fault]:
 
 def half_installed(host: Host, _peer: Host) -> Iterator[Fault]:
     """Nobody can tell which server would start there."""
-    for name in host.needs.get("unfinished", ()):
+    for name in host.needs["unfinished"]:
         text = f"{name} is half installed on {host.name}"
         yield Fault("packages", text, "finish that installation, or undo it")
 
@@ -55,9 +55,7 @@ def _versions(
 ) -> Iterator[Fault]:
     for name, version in sorted(host.needs["packages"].items()):
         other = peer.needs["packages"].get(name, version)
-        own, others = _numbers(version), _numbers(other)
-        # a host with an older cmha names no build of an RPM
-        if is_fault(own[: len(others)], others[: len(own)]):
+        if is_fault(_numbers(version), _numbers(other)):
             text = f"{name} is {version} on {host.name}, and {other} on {peer.name}"
             advice = (
                 "install the same version on both hosts: the newer one, unless you are rolling back"
@@ -156,9 +154,9 @@ def java_refuses(host: Host) -> Iterator[Fault]:
 
 def _would_reach_java(refusal: str, of_runner: JavaTrial) -> bool:
     """Whether the running server shows that the refused option counts at the next start."""
-    if any(java_options.is_named_in(each, refusal) for each in of_runner.get("left_out", ())):
+    if any(java_options.is_named_in(each, refusal) for each in of_runner["left_out"]):
         return False
-    if any(java_options.is_named_in(each, refusal) for each in of_runner.get("passed_on", ())):
+    if any(java_options.is_named_in(each, refusal) for each in of_runner["passed_on"]):
         return True
     # the refusal has come since a look at the unchanged server
     return of_runner["tolerated"] is not None

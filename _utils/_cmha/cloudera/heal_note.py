@@ -27,7 +27,7 @@ def load() -> dict[str, Any]:
 def save(word: str, agent_answered: float, note: dict[str, Any]) -> None:
     """``word``: this host is ``whole`` or ``lacking``, its agent is ``silent``, or healing is ``off``."""
     versioned_json.save(_NOTE, _VERSION, {**note, "time": now()})
-    # a file of its own, since the agents of earlier releases take no further word in the verdict
+    # a file of its own, since the resource agents take no further word in the verdict
     line = f"{_VERSION} {note.get('standby', 'unknown')} {note.get('lacked', 0):.0f}\n"
     private_file.put(str(_NOTE.with_name("standby")), line.encode(), 0o600)
     line = f"{_VERSION} {now():.0f} {word} {agent_answered:.0f}\n"

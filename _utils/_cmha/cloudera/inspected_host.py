@@ -117,7 +117,7 @@ class Host:
 
 
 def _reads_more(needs: Needs) -> bool:
-    return bool(needs["server"] and needs["server"].get("reads_more"))
+    return bool(needs["server"] and needs["server"]["reads_more"])
 
 
 def _running_java(needs: Needs) -> str | None:

@@ -51,7 +51,7 @@ def _list_new(needs: Needs, runner: Needs | None) -> list[JavaWord]:
 
 def _find_words(needs: Needs | None) -> JavaWords:
     trial = needs["server"].get("java_trial") if needs and needs["server"] else None
-    words = trial.get("words") if trial else None
+    words = trial["words"] if trial else None
     return words or {"given": [], "start": None}
 
 

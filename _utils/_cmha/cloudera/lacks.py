@@ -17,8 +17,8 @@ from _cmha.util.deadline import call_all_within
 from _cmha.util.forked_call import ForkedCall
 from _cmha.util.host_facts import Reach
 
-# The states of a need. Healers of all releases send them to each other and store them, so none may be
-# reworded. Earlier releases print them as they are, and take one that they don't know for a lack.
+# The states of a need. Healers store them, and exchange them with a peer of the last release, so none may be
+# reworded. A healer takes one that it doesn't know for a lack.
 THERE, UNKNOWN = "there", "unknown"
 UNREACHED, HANGS = "didn't reach", "got no answer from"
 HUNG_UP, UNRESOLVED = "was hung up on by", "couldn't resolve"

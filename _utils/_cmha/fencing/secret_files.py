@@ -25,8 +25,7 @@ Sections = Mapping[str, Any]
 _Resource = tuple[str, str, Mapping[str, Any], str]  # section, name, declaration, agent
 
 SECTIONS = ("primitives", "templates")
-# How a secret's file begins. With the mark of cmha's other files, the orchestration of 202701-3 would delete
-# one that a template or a set still names.
+# How a secret's file begins. Files on the hosts have this line, so it can't be reworded.
 MARK = "# cmha keeps this for the wrapper of a fence agent\n"
 # Masked for their names, though they only say where a secret is, or whether to use one
 _PLACE_OF_A_SECRET = re.compile(r"(script|file|path|method)$", re.IGNORECASE)

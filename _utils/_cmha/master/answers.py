@@ -5,7 +5,6 @@ Pure functions. A host's modules may be older or newer than the master's, and a 
 what it likes. So an answer is checked once, where it comes in, and nobody behind that door has to ask again.
 """
 
-from _cmha.master import released_health
 from _cmha.questions.shapes import EachOf, Lately, Seconds, Text, shape_of
 from _cmha.questions.table import QUESTIONS
 from _cmha.util import host_facts, printable
@@ -46,8 +45,6 @@ def taken(function, answer):
     function, answer
         See ``problem``.
     """
-    if function == "cmha_host.health":
-        answer = released_health.convert(answer)
     return answer if function in CONFIGURATION else printable.data(answer)
 
 

@@ -145,7 +145,7 @@ class Master:
         """As ``ask``; what a host that is busy with other states says is its answer."""
         gate = cmha_gate.current.get()
         if gate is None or (function in QUESTIONS and QUESTIONS[function].is_search):
-            return self._ask_any_release(hosts, function, arguments, options)
+            return self._ask(hosts, function, arguments, options)
         waiting = gate.list_waiting(hosts)
         if not waiting or not (function in QUESTIONS or function == "state.apply"):
             return self._ask(hosts, function, arguments, options)
@@ -174,20 +174,12 @@ class Master:
         gate.passed.update(there)
         return answers
 
-    def _ask_any_release(self, hosts, function, arguments, options):
-        """A host of the last release has no door, but a function for each question."""
-        answers = self._ask(hosts, function, arguments, options)
-        old = [host for host in hosts if function in QUESTIONS and _lacks_modules(answers[host])]
-        if old:
-            answers.update(self._ask(old, function, arguments, options, has_door=False))
-        return answers
-
-    def _ask(self, hosts, function, arguments, options, has_door=True):
+    def _ask(self, hosts, function, arguments, options):
         deaf = self._deaf()
         if deaf:
             return {host: _error(cmha_presence.NO_MASTER, host, said=deaf) for host in hosts}
         job = (function, arguments)
-        if has_door and function in QUESTIONS:
+        if function in QUESTIONS:
             job = (DOOR, (function, *arguments))
         try:
             # a minion's own test: True would make a dry run of a start, after a real stop

@@ -1,8 +1,4 @@
-"""
-Each question that the master or a state file asks a host by ``cmha_host.ask``.
-
-A question that status asks has the name of the execution function that answers it on a host of 202701-3.
-"""
+"""Each question that the master or a state file asks a host by ``cmha_host.ask``."""
 
 from __future__ import annotations
 
@@ -96,7 +92,7 @@ _STATUS = {
 _EVERYTHING = {
     "fitness": shape_of(host_facts.Fitness),
     "to_do": (_LINES, None),
-    "files": Lately((_NAMES, None)),
+    "files": (_NAMES, None),
     "pending": (shape_of(host_facts.Pending), None),
     "health": (shape_of(host_facts.Health), None),
     "spent": TIME,

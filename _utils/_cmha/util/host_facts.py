@@ -29,13 +29,10 @@ class Database(TypedDict):
     unprepared: Lately[bool]
 
 
-Mount = TypedDict(
-    "Mount", {"device": str, "path": str, "address": Optional[str], "kind": Lately[str]}
-)
+Mount = TypedDict("Mount", {"device": str, "path": str, "address": Optional[str], "kind": str})
 DatabaseChange = TypedDict("DatabaseChange", {"used": str, "named": str})
 MovedName = TypedDict(
-    "MovedName",
-    {"name": str, "used": list[str], "named": list[str], "has_one_address": Lately[bool]},
+    "MovedName", {"name": str, "used": list[str], "named": list[str], "has_one_address": bool}
 )
 Disk = TypedDict("Disk", {"point": str, "device": str, "kind": str, "lun": Lately[str]})
 Entry = TypedDict("Entry", {"inode": str, "changed": Time})
@@ -77,7 +74,7 @@ class File(TypedDict):
     fault: Optional[str]
     ends: Optional[Time]
     keys: list[str]
-    names: Lately[list[str]]
+    names: list[str]
 
 
 class JavaWord(TypedDict):
@@ -100,9 +97,9 @@ class JavaTrial(TypedDict):
     refusals: dict[str, list[str]]  # by each Java's home, what it says against the server's options
     tolerated: Optional[list[str]]  # those that the running server has started with, if known
     new_javas: list[str]  # the homes that have come since its start
-    passed_on: Lately[list[str]]  # the names of the options that reach its Java
-    left_out: Lately[list[str]]  # the names of those that haven't
-    words: Lately[Optional[JavaWords]]
+    passed_on: list[str]  # the names of the options that reach its Java
+    left_out: list[str]  # the names of those that haven't
+    words: Optional[JavaWords]
 
 
 class Server(TypedDict):
@@ -111,7 +108,7 @@ class Server(TypedDict):
     password: Optional[str]  # a tag to compare, never the password
     driver: Optional[Driver]
     variables: dict[str, str]
-    reads_more: Lately[bool]
+    reads_more: bool
     java_trial: Lately[JavaTrial]
 
 
@@ -119,11 +116,11 @@ class Agent(TypedDict):
     server_host: str
     listening_hostname: str
     use_tls: str
-    server_port: Lately[str]
-    listening_ip: Lately[str]
-    listening_port: Lately[str]
-    reported_hostname: Lately[str]
-    lib_dir: Lately[str]
+    server_port: str
+    listening_ip: str
+    listening_port: str
+    reported_hostname: str
+    lib_dir: str
 
 
 class Running(TypedDict):
@@ -208,7 +205,6 @@ class Needs(TypedDict):
 class ClouderaFacts(TypedDict):
     protection: Optional[Protection]  # of a server, see scm_settings.protection
     database: Optional[Database]  # of a server, see scm_settings.database
-    database_in_full: Lately[Optional[Database]]  # see cloudera.database.of_answer
     needs: Optional[Needs]  # None where the host's role is unknown
 
 
@@ -282,11 +278,11 @@ class Fitness(ClouderaFacts):
     firewall: Optional[str]  # the backend
     rules_not_loaded: list[SentFinding]  # see cmha_packet_filter.find_missing_loader
     authenticated: bool  # Corosync will take no stranger's messages
-    key: Lately[Optional[OwnKey]]  # see shared_key.describe
+    key: Optional[OwnKey]  # see shared_key.describe
     corosync_lacks: list[str]  # see cmha_corosync.missing_features
     device_silent: Optional[str]  # why the quorum device doesn't answer
     device_is_new: bool  # see cmha_qdevice.is_new
-    device_host: Lately[Optional[str]]  # the quorum device's address, as this host has it
+    device_host: Optional[str]  # the quorum device's address, as this host has it
     own_failover: bool  # Cloudera Manager's own failover is on
     adopts: list[str]  # the agents that a new host would take from its peer's CIB
     watchdog: list[SentFinding]  # why SBD here doesn't suit pillar
@@ -321,9 +317,9 @@ class Resource(TypedDict):
     failed: bool
     blocked: bool
     managed: bool
-    agent: Lately[Optional[str]]
-    target_role: Lately[Optional[str]]
-    roles: Lately[dict[str, Optional[str]]]
+    agent: Optional[str]
+    target_role: Optional[str]
+    roles: dict[str, Optional[str]]
 
 
 class Failure(TypedDict):
@@ -352,17 +348,17 @@ class Cluster(TypedDict):
     nodes: dict[str, Node]
     resources: dict[str, Resource]
     failures: list[Failure]
-    fencing: Lately[Optional[bool]]
-    goes_on: Lately[bool]
-    is_manual: Lately[bool]  # see fencing.manual.is_all
-    fencings: Lately[list[Fencing]]
+    fencing: Optional[bool]
+    goes_on: bool
+    is_manual: bool  # see fencing.manual.is_all
+    fencings: list[Fencing]
 
 
 class Service(TypedDict):
     running: Optional[bool]
     text: str
-    left: Lately[bool]
-    unfit: Lately[bool]
+    left: bool
+    unfit: bool
     is_starting: Lately[bool]  # Pacemaker's start is at work here
     stopped_by_hand: Lately[Time]  # since when such a stop has held, by the pair's record
     stopped_on: Lately[str]  # the node where it was typed
@@ -398,7 +394,7 @@ class Life(TypedDict):
     died: Optional[Time]  # the last one
     has_hung: bool  # the last one was a hang
     start_seconds: Optional[Time]  # what the last start here took
-    has_given_way: Lately[bool]  # for these deaths
+    has_given_way: bool  # for these deaths
     has_any_served: bool  # of the processes since the service last came here
     acquitted: Optional[Time]  # when it served after it had failed alike on both hosts
 
@@ -532,4 +528,4 @@ class Pending(TypedDict):
     invalid: Optional[str]  # why Corosync refuses the plan, or Pacemaker wouldn't restart
     paused: Optional[Pause]  # where a change waits, see cib.pause_mark.in_force
     takeover: dict[str, list[str]]  # if planned and not ignored, see cmha_takeover.changes
-    key: Lately[Optional[OwnKey]]  # see shared_key.describe
+    key: Optional[OwnKey]  # see shared_key.describe

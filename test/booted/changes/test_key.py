@@ -270,7 +270,7 @@ def test_a_second_link_over_ipv6_carries_the_cluster_alone(lab):
         lab.on("cms1", "iptables", "-I", "INPUT", *drop)
         wait_for(lab, "cms1", "corosync-cfgtool -s | grep -q 'nodeid: *2:.*disconnected'")
         links = lab.on("cms1", "corosync-cfgtool", "-s")
-        drift = lab.salt(["cms1"], "cmha_host.health")["cms1"]["drift"]
+        drift = lab.ask(["cms1"], "cmha_host.health")["cms1"]["drift"]
         members = lab.library("cms1", "cmha_corosync.members")
         lab.on("cms1", "iptables", "-D", "INPUT", *drop)
         assert re.findall(r"nodeid: +2:\s+(\w+)", links) == ["disconnected", "connected"]

@@ -22,8 +22,8 @@ MAPPINGS = (
     "fitness fitness:cluster pending health health:cluster health:service health:maintenance health:host "
     f"health:pacemaker health:cluster:nodes:cms1 health:cluster:resources:{SERVER}"
 ).split()
-# Declared, but sent only by a host of the last release, or during a stop by hand
-NOT_SENT = {"database_in_full", "stopped_on"}
+# Declared, but sent only during a stop by hand
+NOT_SENT = {"stopped_on"}
 
 
 def test_the_unit_tests_hosts_answer_as_real_ones_do(lab):

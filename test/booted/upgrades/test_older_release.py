@@ -35,7 +35,7 @@ def test_status_and_the_states_say_to_sync(lab):
     with untouched(lab):
         report = status(lab)[1]
         found = [(each["host"], each["code"]) for each in report["findings"]]
-        assert found == [(host, "modules-outdated") for host in CMS]
+        assert found == [(host, "modules-missing") for host in CMS]
         assert report["health"] == "unknown"
         for host, states in lab.state(CMS, "cmha").items():
             (state,) = states.values()

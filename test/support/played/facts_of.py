@@ -119,10 +119,17 @@ def needs(pair, host):
         refusal = {"refusal": "certificate has expired", "has_expired": True, "instance": None}
         found["admission"] = {"to": found["reach"]["to"], **refusal}
     if pair.role == "agent":
-        key = {"use": "key", "fault": missing, "ends": None, "keys": []}
+        key = {"use": "key", "fault": missing, "ends": None, "keys": [], "names": []}
         settings = {**key, "use": "settings", "fault": None}
         server_host = "localhost" if Flaw.RESET in host.flaws else "cms.example.com"
-        agent = {"server_host": server_host, "listening_hostname": "", "use_tls": "1"}
+        agent = {
+            **dict.fromkeys(("listening_hostname", "listening_ip", "reported_hostname"), ""),
+            "server_host": server_host,
+            "server_port": "7182",
+            "listening_port": "9000",
+            "use_tls": "1",
+            "lib_dir": needs_agent.STATE_DIRECTORY,
+        }
         return {**found, "agent": agent, "files": {_KEY: key, needs_agent.CONFIG: settings}}
     driver = {"path": _DRIVER, "fault": missing, "loads": not missing}
     server = {
@@ -131,6 +138,7 @@ def needs(pair, host):
         "password": None,
         "driver": None if Flaw.RESET in host.flaws else driver,
         "variables": {},
+        "reads_more": False,
     }
     has_java = Flaw.NO_JAVA not in host.flaws
     return {
@@ -227,7 +235,7 @@ def _fencing(pair, host, status):
 
 def _resource(agent, nodes, **more):
     usual = {"started": nodes, "failed": False, "blocked": False, "managed": True}
-    return {"agent": agent, "nodes": nodes, **usual, **more}
+    return facts.resource(**{"agent": agent, "nodes": nodes, **usual, **more})
 
 
 def _list_devices(pair):
@@ -336,6 +344,7 @@ def _life(pair, host, runs):
         "deadline": None,
         "deaths": host.life.deaths,
         "died": _epoch(pair, host.life.died) if host.life.deaths else None,
+        "has_given_way": False,
         "has_any_served": host.life.longest > 0,
         "acquitted": host.life.acquitted and _epoch(pair, host.life.acquitted),
         "has_hung": False,

@@ -36,7 +36,7 @@ _CONSTANTS = {
     "cmha_causes.why_fenced": None,
     "cmha_fencing.missing_passwords": [],
     "cmha_host.packets": {"packets": []},
-    "cmha_host.pending": {"unwritten": []},
+    "cmha_host.pending": facts.NOTHING_WAITS,
     "cmha_maintenance.ends": [],
     "cmha_patch.roles": [],
     "test.ping": True,

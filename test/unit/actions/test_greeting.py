@@ -69,6 +69,7 @@ def run(pair, master, tmp_path):
             "database": {"host": "db", "name": "scm", "type": kind},
             **dict.fromkeys(("user", "password", "driver")),
             "variables": {},
+            "reads_more": False,
         }
         pair.answers["cmha_host.health"] = lambda host, known: {
             **pair.health(host, known),
@@ -129,6 +130,6 @@ def test_force_moves_in_spite_of_the_refusal(run, pair):
     assert (len(done["moves"]), WORDS in done["overridden"][0]) == (1, True)
 
 
-def test_a_host_of_an_earlier_release_gets_the_service_unasked(run, pair):
-    pair.answers[GREETING] = fails(f"'{GREETING}' is not available")
+def test_a_host_that_fails_to_ask_the_database_gets_the_service(run, pair):
+    pair.answers[GREETING] = fails("h2: it broke")
     assert run("failover")["error"] is None

@@ -24,7 +24,16 @@ PAUSED = (
     "when that work is done: salt-run cmha.resume cms site=east"
 )
 NAMES = {"h1": "cms1", "h2": "cms2"}
-LEFT = {"service": {"running": None, "text": "roles run", "left": True, "every": 30, "owner": None}}
+LEFT = {
+    "service": {
+        "running": None,
+        "text": "roles run",
+        "left": True,
+        "unfit": False,
+        "every": 30,
+        "owner": None,
+    }
+}
 RESTART = {"action": "Restart", "what": "cm", "where": "cms1", "why": ""}
 
 

@@ -1,6 +1,7 @@
 """What cmha.recover does to a pair, and what it never does."""
 
 import pytest
+from facts import NOTHING_WAITS
 from masters import PAIR
 from pair_at_master import FAILURE
 
@@ -37,7 +38,7 @@ def recover(pair, master, tmp_path, saved):
         dict.fromkeys(("cmha_start.with_peer", "cmha_start.alone", "cmha.start"), start)
     )
     pair.answers["cmha_host.health"] = health
-    pair.answers["cmha_host.pending"] = {"unwritten": {}}
+    pair.answers["cmha_host.pending"] = NOTHING_WAITS
     pair.answers["crm_resource.cleanup"] = lambda *_, **__: pair.failures.clear()
 
     def run(confirm=True, is_off=()):

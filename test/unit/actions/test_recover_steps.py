@@ -3,7 +3,7 @@
 import time
 
 import pytest
-from facts import AWAITED, own_key
+from facts import AWAITED, NOTHING_WAITS, own_key
 from played import facts_of, faults, stage
 from played.world import NEWER, Flaw
 
@@ -247,7 +247,10 @@ def test_nothing_is_mounted_on_a_host_that_has_its_directory(played):
 
 @pytest.mark.parametrize("differ", [True, False])
 def test_corosyncs_files_are_written_before_a_start_only_if_they_differ(played, differ):
-    played.master.answers["cmha_host.pending"] = lambda host, **_: {"unwritten": differ and host}
+    played.master.answers["cmha_host.pending"] = lambda host, **_: {
+        **NOTHING_WAITS,
+        "unwritten": differ and host,
+    }
     assert played.after(both=CRASH).recover().code == 0
     assert bool(asked(played, "cmha.corosync")) == differ
 
@@ -264,7 +267,7 @@ def test_corosyncs_files_are_written_before_a_start_only_if_they_differ(played, 
 def test_both_hosts_are_started_with_the_same_key(played, monkeypatch, keys, senders):
     of_host, sealed_by = dict(zip(("cms1", "cms2"), keys)), []
     played.master.answers["cmha_host.pending"] = lambda host, **_: {
-        "unwritten": [],
+        **NOTHING_WAITS,
         "key": of_host[host],
     }
     monkeypatch.setattr(key_sharing, "seal", lambda *said: sealed_by.append(said[-1]) or {})
@@ -275,6 +278,7 @@ def test_both_hosts_are_started_with_the_same_key(played, monkeypatch, keys, sen
 @pytest.mark.parametrize("differ", [True, False])
 def test_with_changes_pending_a_host_rejoins_only_with_the_files_of_its_peer(played, differ):
     played.master.answers["cmha_host.pending"] = lambda host, **_: {
+        **NOTHING_WAITS,
         "unwritten": differ and host,
         "corosync": ["token"],
     }

@@ -1,7 +1,7 @@
 """A host that comes back to its cluster."""
 
 import pytest
-from facts import AWAITED, own_key
+from facts import AWAITED, NOTHING_WAITS, own_key
 from masters import PAIR
 from pair_at_master import FAILURE, fails
 
@@ -374,7 +374,7 @@ def test_a_fencing_is_news_until_the_host_was_back(
 
 
 def with_keys(pair, **keys):
-    pair.answers["cmha_host.pending"] = lambda host, **_: {"corosync": {}, "key": keys[host]}
+    pair.answers["cmha_host.pending"] = lambda host, **_: {**NOTHING_WAITS, "key": keys[host]}
 
 
 @pytest.mark.parametrize(
@@ -404,7 +404,7 @@ def test_no_host_that_would_use_a_key_is_started_beside_one_without(rejoin, out,
 def test_rejoin_takes_no_pair_over_by_accident(rejoin, pair, actions):
     pair.running = {"h1"}
     changes = {"silent": ["pacemaker:properties:no-quorum-policy stop -> ignore"]}
-    pair.answers["cmha_host.pending"] = lambda host, planned: {"corosync": {}, "takeover": changes}
+    pair.answers["cmha_host.pending"] = lambda host, planned: {**NOTHING_WAITS, "takeover": changes}
     assert "no-quorum-policy stop -> ignore" in rejoin(confirm=True)["error"]
     assert actions == []
 

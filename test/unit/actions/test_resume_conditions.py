@@ -216,7 +216,7 @@ def test_what_the_service_depends_on_is_stopped_on_a_member_that_is_passed_over(
 ):
     address = {"started": ["cms2"], "nodes": ["cms2"], "failed": False, "blocked": False}
     address.update(managed=True, agent="ocf:heartbeat:IPaddr2")
-    see_cluster(stopped, lambda seen: seen["resources"].update(ip=address))
+    see_cluster(stopped, lambda seen: seen["resources"].update(ip=facts.resource(**address)))
     stopped.answers["cmha_pause.stop_dependencies"] = None
     stopped.unable, stopped.running = MASKED, running
     assert resume()["error"] is None

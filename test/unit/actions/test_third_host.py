@@ -90,7 +90,7 @@ def test_a_third_host_without_an_address_fails_the_step(master, said, told):
         ({"device_host": ADDRESS}, True),
         ({"device_host": "third"}, False),
         ({"device_host": "192.0.2.31"}, False),
-        ({}, False),  # a host of 1a355788
+        ({"device_host": None}, False),
     ],
 )
 def test_whether_that_step_has_something_to_do(master, of_h2, is_located):

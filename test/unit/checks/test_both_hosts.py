@@ -151,13 +151,15 @@ def test_an_expiry_that_the_agents_refuse_is_certain_and_the_servers_pair_is_tol
     assert (blamed.text, blamed.severity) == (found.text, "warning")
 
 
-def test_a_host_of_22c35d7b_says_an_expiry_only_in_words():
-    assert [each.severity for each in judged("certificate has expired", 300)] == ["error"]
-
-
 @pytest.mark.parametrize(("days", "severity"), [(-1, "error"), (300, "warning")])
 def test_java_refuses_an_agents_expired_certificate_without_saying_why(days, severity):
-    own = {"use": "certificate", "fault": None, "ends": time.time() + days * DAY, "keys": []}
+    own = {
+        "use": "certificate",
+        "fault": None,
+        "ends": time.time() + days * DAY,
+        "keys": [],
+        "names": [],
+    }
     found = judged(
         "alert certificate unknown", 300, {"files": {"/own.pem": own}}, has_expired=False
     )

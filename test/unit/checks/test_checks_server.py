@@ -5,7 +5,7 @@ from facts import answer
 from pillars import SITE
 from test_status import PAIR, view
 
-from _cmha.checks import preflight, server, status
+from _cmha.checks import preflight, status
 
 LSB, SYSTEMD, OCF = "lsb:cloudera-scm-server", "systemd:cloudera-scm-server", "ocf:cm:server"
 LOOPBACK = {"loopback": "127.0.1.1", "disabled_in": None}
@@ -107,9 +107,3 @@ def test_status_names_an_http_check_that_broke_and_finds_no_fault():
     report = status_of({"answers": None, "unasked_page": "it broke"})
     (line,) = set(report["outlook"]) - set(status_of()["outlook"])
     assert (report["findings"], "cms1: it broke" in line) == ([], True)
-
-
-def test_hosts_of_the_last_release_say_none_of_this():
-    facts = {"cms1": {"agent": LSB}, "cms2": {"agent": LSB}}
-    assert server.agree_on_agent(facts)
-    assert server.warn(PAIR, facts) == []

@@ -383,7 +383,7 @@ def test_data_that_is_local_on_both_hosts_is_named_with_its_loss(world, role, pa
 )
 def test_preflight_refuses_a_new_pair_whose_data_are_local(world, skipped, expected):
     world.status("agent", LOCAL)
-    facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
+    facts = world.fitness_of_new_pair()
     found = standby.find_for_preflight({**world.pair, "preflight": {"skip": skipped}}, facts)
     assert [(each.code, each.severity) for each in found] == expected
 
@@ -534,7 +534,7 @@ def test_hadoop_and_commands_beside_the_server_are_left_alone(world, name):
 
 
 def preflight(world, skipped=()):
-    facts = {name: {"needs": each} for name, each in world.needs.items()}
+    facts = world.fitness_of_new_pair()
     found = layout.find_for_preflight({**world.pair, "preflight": {"skip": skipped}}, facts)
     return [(each.code, each.host) for each in found]
 

@@ -50,7 +50,7 @@ def test_with_fencing_turned_off_the_device_protects_nothing():
     assert report["survival"]["cms1"]["takes_over"] == "cms2"
 
 
-def test_a_host_of_1a355788_does_not_say_it_and_has_none():
+def test_the_report_of_a_pair_without_manual_fencing_does_not_mention_it():
     report = status_reports.pair("good")
     assert (report["health"], "is_manual" in report["fencing"]) == ("good", False)
     assert status_fencing.is_good_or_manual(report)

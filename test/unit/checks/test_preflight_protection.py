@@ -94,10 +94,3 @@ def test_a_stopped_hosts_old_devices_do_not_count_beside_a_peer_that_runs(judge,
     facts["cms1"].update(cluster=runs, conf="cmha", running=True, members=ADDRESSES["cms1"])
     facts["cms2"]["fence_devices"] = ["old"]
     assert judge({})[0] == []
-
-
-@pytest.mark.parametrize("settings", [{}, QNETD])
-def test_a_host_may_lack_what_has_come_lately(judge, facts, settings):
-    for name in ("fence_devices", "device_is_new", "device_host"):
-        facts["cms2"].pop(name, None)
-    assert judge(settings)[0] == []

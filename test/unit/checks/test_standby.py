@@ -188,7 +188,6 @@ HARMLESS = {
     "nothing of Cloudera's agent": ("agent", [both("empty")]),
     "other build": ("server", [on("edit", DPKG, "ubuntu2004", "ubuntu2204")]),
     "el9 beside el8": ("server", [on_active("edit", DPKG, "~ubuntu2004", ".el8"), on("edit", DPKG, "~ubuntu2004", ".el9")]),
-    "a peer that names no build": ("server", [on_active("edit", DPKG, "-15850731~ubuntu2004", "")]),
     "hotfix 0": ("server", [on("edit", DPKG, "7.4.4", "7.4.4.0")]),
     "no package manager's": ("server", [on("remove", DPKG)]),
     "other update of java": ("server", [on("edit", "/usr/java/jdk/release", "11.0.2", "11.0.9")]),
@@ -349,7 +348,7 @@ def test_the_database_does_not_see_the_connection():
 )
 def test_preflight_stops_only_a_new_pair(world, fact, severity):
     world.status("server", [on("show", "3")])
-    facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
+    facts = world.fitness_of_new_pair()
     facts["a"].update(fact)
     found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
     assert [(each.code, each.severity) for each in found] == [("mount-source-mismatch", severity)]
@@ -358,7 +357,7 @@ def test_preflight_stops_only_a_new_pair(world, fact, severity):
 @pytest.mark.parametrize(("where", "severity"), [(both, "warning"), (on, "error")])
 def test_the_database_of_a_new_site_may_come_later(world, where, severity):
     world.status("server", [where("write", HOSTS, "")])
-    facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
+    facts = world.fitness_of_new_pair()
     found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
     assert {(each.code, each.severity) for each in found} == {("database-unreachable", severity)}
 
@@ -366,7 +365,7 @@ def test_the_database_of_a_new_site_may_come_later(world, where, severity):
 def test_no_role_starts_without_the_server_which_a_new_site_has_yet_to_start(world):
     report = world.status("agent", [both("edit", HOSTS, "127.0.0.1 cms", "127.0.0.9 cms")])
     assert (report["health"], report["fitness"]["b"]["fit"]) == ("poor", False)
-    facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
+    facts = world.fitness_of_new_pair()
     found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
     assert {(each.code, each.severity) for each in found} == {("server-unreachable", "warning")}
 

@@ -6,7 +6,7 @@ import re
 import pytest
 from facts import FAILURE as MONITOR_FAILED
 from facts import FLAGS as NODE
-from facts import answer, as_sent, health, sent
+from facts import answer, as_sent, health, resource, sent
 
 from _cmha.checks.outlook import outlook as after_a_command
 from _cmha.util.findings import to_plain
@@ -36,14 +36,8 @@ SWITCH_OFF = (
 
 
 def run_by(*nodes, **flags):
-    return {
-        "started": list(nodes),
-        "nodes": list(nodes),
-        "failed": False,
-        "blocked": False,
-        "managed": True,
-        **flags,
-    }
+    usual = {"failed": False, "blocked": False, "managed": True}
+    return resource(list(nodes), nodes=list(nodes), **{**usual, **flags})
 
 
 def service(running, text="", every=30, owner=None, **more):

@@ -40,11 +40,13 @@ LIFE = {
     "has_served": True,
     "deaths": 0,
     "has_hung": False,
+    "has_given_way": False,
 }
 SERVER = {
     "database": {"host": "TNSNAME", "name": "scm", "type": "oracle"},
     **dict.fromkeys(("user", "password", "driver")),
     "variables": {},
+    "reads_more": False,
 }
 FAILED = {
     **dict.fromkeys(("first", "last"), NOW - 60),
@@ -70,6 +72,7 @@ def role(tie=None, stores=()):
 def with_options(*given):
     words = {"given": list(given), "start": {"proven": [], "collectors": []}}
     trial = {"refusals": {}, "tolerated": None, "new_javas": [], "words": words}
+    trial.update(passed_on=[], left_out=[])
     return needs(server={**SERVER, "database": None, "java_trial": trial})
 
 
@@ -90,7 +93,12 @@ STOPPED_ROLE = {
     "in_maintenance": False,
 }
 HEALS = {"runs": True, "line": None}
-MOVED = {"name": "db", "used": ["192.0.2.2:5432"], "named": ["192.0.2.3:5432"]}
+MOVED = {
+    "name": "db",
+    "used": ["192.0.2.2:5432"],
+    "named": ["192.0.2.3:5432"],
+    "has_one_address": False,
+}
 CHANGED = needs(database_change={"used": "a", "named": "b"})
 NO_ROLES = {"running": [], "last_seen": {}, "time": NOW}
 

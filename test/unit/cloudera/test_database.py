@@ -188,9 +188,3 @@ def test_the_packages_own_file_on_the_standby(rules):
 )
 def test_nothing_in_an_answer_depends_on_a_password(rules, url):
     assert rules.named(by_url(url.format("one"))) == rules.named(by_url(url.format("two")))
-
-
-def test_a_host_of_the_last_release_has_its_servers_in_a_field_of_their_own(rules):
-    named = rules.named(by_url("postgresql://db1,db2/scm"))
-    assert rules.of_answer({"database": None, "database_in_full": named}) == named
-    assert rules.of_answer({"database": named}) == named

@@ -52,9 +52,9 @@ def test_a_late_name_that_resolves_is_no_fault_and_is_awaited_once(world):
     assert (before_a_stop(world, known), world.asked_again) == ([], ["b"])
 
 
-def test_a_host_of_an_earlier_release_keeps_its_warning_of_a_late_name(world):
+def test_a_host_that_does_not_answer_keeps_its_warning_of_a_late_name(world):
     late_standby(world, "server")
-    world.ask = lambda *_: {"b": HostError("'cmha_needs.names' is not available")}
+    world.ask = lambda *_: {"b": HostError("b doesn't answer this master")}
     assert before_a_stop(world, {}) == [("database-unreachable", "warning")]
 
 

@@ -286,8 +286,8 @@ def test_whose_corosync_conf(host, there, text, whose):
     assert host.fitness()["conf"] == whose
 
 
-# Only 202701-3 sends the first, and the second comes with a stop by hand
-SENT_AT_TIMES = {"database_in_full", "stopped_on"}
+# It comes with a stop by hand
+SENT_AT_TIMES = {"stopped_on"}
 
 
 @pytest.mark.parametrize("function", ["fitness", "health", "pending"])

@@ -79,10 +79,6 @@ def test_a_setting_that_reboots_is_named_also_on_an_idle_host(host, there):
     assert "a setting reboots this host" in found.text
 
 
-def test_a_host_of_an_earlier_release_names_no_upgrades():
-    assert list(preflight_salt.find_upgrades({"cms1": {}})) == []
-
-
 def test_a_highstate_that_does_not_render_refuses_nothing(host, there):
     failed = ["Rendering SLS 'base:site' failed"]
     there.says.update({"state.show_low_sls": failed, "state.show_lowstate": failed})

@@ -65,9 +65,18 @@ def test_of_other_functions_nothing_is_known(answers):
         (None, None),
     ],
 )
-def test_a_field_that_has_come_lately_is_checked_where_it_is(answers, wrong, says):
+def test_a_part_of_an_answer_is_checked_where_it_is(answers, wrong, says):
     good = facts.answer("cmha_host.health")
     assert answers.problem("cmha_host.health", {**good, "pacemaker": wrong}) == says
+
+
+@pytest.mark.parametrize(
+    ("sent", "says"),
+    [({}, None), ({"stopped_on": "cms1"}, None), ({"stopped_on": 1}, "stopped_on is a number")],
+)
+def test_a_field_that_may_be_missing_is_checked_where_it_is(answers, sent, says):
+    answer = facts.answer("cmha_host.fitness", **sent)
+    assert answers.problem("cmha_host.fitness", answer) == says
 
 
 @pytest.mark.parametrize("function", facts.functions())

@@ -153,8 +153,8 @@ SILENT = (
         (returned("Minion did not return. [Not connected]"), SILENT),
         (
             returned("'m.f' is not available.", 254),
-            "h1 doesn't have the Salt function m.f yet; run salt-run cmha.preflight, which syncs cmha's "
-            "modules to that host",
+            "h1 doesn't have cmha's modules, or has older ones that can't answer m.f; run salt-run "
+            "cmha.preflight, which syncs cmha's modules to that host",
         ),
         (
             returned("Passed invalid arguments to m.f: f() got 2 arguments\n\n    Its text.\n", 1),

@@ -9,7 +9,7 @@ from _cmha.questions.table import DOOR, OTHER_CODE
 OPTS = {"sock_dir": "/nonexistent"}
 BOTH = ["h1", "h2"]
 FITNESS = facts.answer("cmha_host.fitness")
-LAST_RELEASE = "the last release"
+NO_DOOR = "none, or those of 202701-3"
 
 
 class Hosts:
@@ -37,7 +37,7 @@ class Hosts:
             yield {host: self._answer(host, function, name, (kwarg or {}).get("code"))}
 
     def _answer(self, host, function, name, expected):
-        if function == DOOR and self.code[host] == LAST_RELEASE:
+        if function == DOOR and self.code[host] == NO_DOOR:
             return {"ret": f"'{DOOR}' is not available.", "retcode": 254}
         if expected and expected != self.code[host]:
             return {"ret": f"ERROR: {OTHER_CODE}", "retcode": 1}
@@ -66,7 +66,7 @@ def test_hosts_that_have_the_modules_cost_no_job(master, hosts):
     assert hosts.jobs == [("cmha_host.fitness", *BOTH), ("cmha_pause.begin", "h2")]
 
 
-@pytest.mark.parametrize("code", ["another", LAST_RELEASE])
+@pytest.mark.parametrize("code", ["another", NO_DOOR])
 def test_only_the_host_that_differs_is_synced_and_both_look_again_together(master, hosts, code):
     hosts.code["h2"] = code
     assert master.need(BOTH, "cmha_host.fitness") == dict.fromkeys(BOTH, FITNESS)
@@ -92,8 +92,8 @@ def test_a_host_that_keeps_other_modules_is_synced_once_and_not_refused(master, 
     assert hosts.jobs.count(("sync", "h2")) == 1
 
 
-def test_a_host_that_a_sync_does_not_cure_is_not_asked_in_the_old_way(master, hosts):
-    hosts.code["h2"] = hosts.after_sync = LAST_RELEASE
+def test_a_host_that_a_sync_does_not_cure_is_not_made_to_act(master, hosts):
+    hosts.code["h2"] = hosts.after_sync = NO_DOOR
     with pytest.raises(client.HostError, match="^h2 doesn't have"):
         master.need(["h2"], "cmha_pause.begin")
     assert ("cmha_pause.begin", "h2") not in hosts.done
@@ -116,10 +116,12 @@ def test_modules_are_synced_from_the_environment(master, hosts, opts, named):
     assert hosts.synced_from == [named]
 
 
-def test_without_a_gate_nothing_is_synced_and_the_last_release_is_read(hosts):
-    hosts.code = {"h1": "another", "h2": LAST_RELEASE}
-    assert client.Master(OPTS).need(BOTH, "cmha_host.fitness") == dict.fromkeys(BOTH, FITNESS)
-    assert hosts.jobs == [("cmha_host.fitness", *BOTH), ("cmha_host.fitness", "h2")]
+def test_without_a_gate_nothing_is_synced_and_a_host_without_the_door_is_told_to_sync(hosts):
+    hosts.code = {"h1": "another", "h2": NO_DOOR}
+    answers = client.Master(OPTS).ask(BOTH, "cmha_host.fitness")
+    assert (answers["h1"], hosts.jobs) == (FITNESS, [("cmha_host.fitness", *BOTH)])
+    (finding,) = answers["h2"].findings
+    assert (finding.code, "sync" in finding.advice) == ("modules-missing", True)
 
 
 def test_a_host_that_takes_modules_in_for_too_long_is_late(master, hosts, monkeypatch):
@@ -145,14 +147,14 @@ def test_only_what_changes_nothing_has_a_time_limit(master, hosts, monkeypatch):
 
 
 def test_the_search_for_a_site_syncs_no_host(master, hosts):
-    hosts.code = {"h1": "another", "h2": LAST_RELEASE}
-    master.need(BOTH, "cmha_host.digest")
+    hosts.code = {"h1": "another", "h2": NO_DOOR}
+    master.ask(BOTH, "cmha_host.digest")
     assert hosts.synced_from == []
 
 
 def test_a_master_that_is_not_synced_leaves_hosts_alone_that_answer_it(master, hosts, monkeypatch):
     """As after the file server has got another release."""
     monkeypatch.setattr("_cmha.master.fileserver.code", lambda opts: ("the next", False))
-    hosts.code["h2"] = LAST_RELEASE
+    hosts.code["h2"] = NO_DOOR
     master.need(BOTH, "cmha_host.fitness")
     assert [job for job in hosts.jobs if job[0] == "sync"] == [("sync", "h2")]

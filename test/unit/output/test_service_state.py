@@ -30,6 +30,7 @@ def life(age, has_served=False):
         "has_served": has_served,
         "deaths": 0,
         "has_hung": False,
+        "has_given_way": False,
         **nothing,
     }
 

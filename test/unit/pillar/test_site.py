@@ -222,7 +222,7 @@ def test_a_copy_of_pillar_example_sets_no_default(site_model, formula_yaml):
 def test_pillar_example_says_what_the_defaults_are(site_model, defaults):
     example = yaml.safe_load(recipes.example())["cmha"]
     settings = {key: value for key, value in example.items() if key not in ("site", "pairs")}
-    conditional = ("with_device", "with_watchdog", "agents", "fencing")  # that is for older modules
+    conditional = ("with_device", "with_watchdog", "agents")
     expected = {key: copy.deepcopy(defaults[key]) for key in defaults if key not in conditional}
     for key in ("secauth", "transport"):  # defaults only where pillar turns encryption off
         del expected["corosync"]["totem"][key]

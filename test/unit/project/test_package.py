@@ -75,8 +75,8 @@ def test_a_minion_that_only_loads_the_modules_imports_nothing_of_the_hosts_side(
 
 
 def test_a_master_that_is_half_synced_says_so(load_file, monkeypatch):
-    monkeypatch.setattr("_cmha.util.release.VERSION", "202701-3")
-    with pytest.raises(ImportError, match="library of 202701-3; run salt-run saltutil.sync_all$"):
+    monkeypatch.setattr("_cmha.util.release.VERSION", "202701-4")
+    with pytest.raises(ImportError, match="library of 202701-4; run salt-run saltutil.sync_all$"):
         load_file("_runners/cmha.py")
 
 

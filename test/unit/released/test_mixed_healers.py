@@ -1,4 +1,4 @@
-"""Today's healer and that of a release read and judge each other's surveys."""
+"""Today's healer and that of the last release read and judge each other's surveys."""
 # ruff: noqa: F811 (the fixture is imported)
 
 import json
@@ -10,7 +10,6 @@ import pytest
 import releases
 from cloudera_host import DRIVER, world  # noqa: F401 (a fixture)
 
-RELEASES = ("6eddfa40", "32ead11b", "ed84369b", "f5937e2a")
 # Keeps each attribute in a file, and prints it as that of the node a
 ATTRD_UPDATER = """#!/bin/sh
 case $1 in
@@ -32,16 +31,11 @@ else:
 """
 
 
-@pytest.fixture(params=RELEASES)
-def commit(request):
-    return request.param
-
-
 @pytest.fixture
-def surveys(formula, world, commit):
+def surveys(formula, world):
     """By release, those of a healthy pair's two hosts."""
     world.status("server", [lambda active, _: active.serve()])
-    stored = (formula / f"test/data/released/stored/surveys-{commit}.json").read_text()
+    stored = (formula / f"test/data/released/surveys-{releases.LAST}.json").read_text()
     released = json.loads(stored.replace("db:3306", world.needs["a"]["reach"]["to"]))
     today = {
         part: {**released[part], "needs": world.needs[host]}
@@ -51,9 +45,12 @@ def surveys(formula, world, commit):
 
 
 @pytest.fixture
-def healer(formula, tmp_path, surveys, commit):
+def healer(formula, tmp_path, surveys):
     """Has a release's code play the active host or the standby. Returns the codes of what it has found."""
-    libraries = {"released": releases.unpack_utils(commit, tmp_path), "today": formula / "_utils"}
+    libraries = {
+        "released": releases.unpack_utils(releases.LAST, tmp_path),
+        "today": formula / "_utils",
+    }
     (tmp_path / "attrd_updater").write_text(ATTRD_UPDATER)
     (tmp_path / "attrd_updater").chmod(0o755)
 

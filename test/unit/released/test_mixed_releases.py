@@ -1,9 +1,9 @@
 """Status reads the health of a host that has today's modules, or those of the last release."""
 
 import json
+import os
 import subprocess
 import sys
-from pathlib import Path
 
 import facts
 import pytest
@@ -14,7 +14,8 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.checks import status
 from _cmha.master import answers, client
-from _cmha.util.findings import WARNING, Finding, to_plain
+from _cmha.questions.table import DOOR
+from _cmha.util.findings import WARNING, Finding
 
 KNOWN = {"resource": "cm", "service": "cm-service", "port": 7180}
 CIB = (
@@ -22,19 +23,12 @@ CIB = (
     '<operations><op id="o" name="monitor" interval="30s"/></operations></primitive></resources>'
     "<constraints/></configuration><status/></cib>"
 )
-# What the modules of the last release have answered, and what its own master has made of that
-RECORDED = json.loads(
-    (Path(__file__).parents[2] / f"data/released/health-{releases.LAST}.json").read_text()
-)
 NO_AGENT = Finding("service-cannot-start", WARNING, "no agent")
-# The answers, with only the fields that the release's hosts have
-RELEASED_HOSTS = """
+# By question, an answer with each field that the library in the current directory knows
+EXAMPLES = """
 import json, sys
-from _cmha.util.host_facts import Health
-json.dump([
-    {host: {key: said[key] for key in said.keys() & Health.__annotations__} for host, said in case.items()}
-    for case in json.load(sys.stdin)
-], sys.stdout)
+import shapes
+json.dump({question: shapes.example(each) for question, each in shapes.SHAPES.items()}, sys.stdout)
 """
 
 
@@ -111,14 +105,6 @@ def cases(host, there):
     return found
 
 
-def printed_by(release, folder, program, given):
-    library = releases.unpack_utils(release, folder)
-    command = [sys.executable, "-c", program]
-    return json.loads(
-        subprocess.check_output(command, input=json.dumps(given), text=True, cwd=library)
-    )
-
-
 def test_a_host_gives_the_code_of_each_fault(cases):
     codes = [[each.code for each in status.judge(PAIR, case, {})["findings"]] for case in cases]
     assert codes == [expected for *_, expected in FAULTS]
@@ -128,32 +114,25 @@ def test_a_host_sends_each_fault_once(cases):
     assert json.dumps(cases[1]["h1"]).count("pacemaker-based hangs") == 1
 
 
-def arrive(answer):
-    return client._answer("h1", "cmha_host.health", {"ret": answer, "retcode": 0})
+def test_the_master_demands_no_field_that_the_last_release_does_not_know(formula, tmp_path):
+    printed = subprocess.check_output(
+        [sys.executable, "-c", EXAMPLES],
+        cwd=releases.unpack_utils(releases.LAST, tmp_path),
+        env={**os.environ, "PYTHONPATH": str(formula / "test/support")},
+    )
+    examples = json.loads(printed)
+    assert "cmha_host.health" in examples
+    problems = {name: text for name, it in examples.items() if (text := answers.problem(name, it))}
+    assert problems == {}, "declare a new field as Lately"
 
 
-@pytest.mark.parametrize("case", RECORDED)
-def test_of_a_host_of_the_last_release_status_says_what_that_release_said(case):
-    answer, said = RECORDED[case]["answer"], RECORDED[case]["report"]
-    report = to_plain(status.judge(PAIR, {"h1": arrive(answer)}, {"h2": "mute"}))
-    report["codes"] = [each["code"] for each in report["findings"]]
-    assert {key: report[key] for key in said} == said
-
-
-@pytest.mark.parametrize(
-    "spoiled",
-    [{"findings": []}, {"findings": 7}, {"hangs": None}, {"survival": []}, {"unable": "x" * 9}],
-)
-def test_a_released_answer_whose_lines_lack_their_findings_is_refused(spoiled):
-    error = arrive({**RECORDED["many"]["answer"], **spoiled})
-    assert [each.code for each in error.findings] == ["modules-outdated"]
-
-
-def test_a_host_of_an_older_release_is_told_to_sync(cases, tmp_path):
-    (case,) = printed_by("f5937e2a", tmp_path, RELEASED_HOSTS, cases[:1])
-    error = client._answer("h1", "cmha_host.health", {"ret": case["h1"], "retcode": 0})
-    assert [each.code for each in error.findings] == ["modules-outdated"]
-    assert "salt h1 saltutil.sync_all" in str(error)
+def test_a_pair_whose_hosts_are_further_behind_is_unknown_and_told_to_sync():
+    returned = {"ret": f"'{DOOR}' is not available.", "retcode": 254}
+    errors = {host: client._answer(host, "cmha_host.health", returned) for host in ("h1", "h2")}
+    report = status.judge(PAIR, {}, errors)
+    found = [(each.host, each.code, "sync" in each.advice) for each in report["findings"]]
+    assert found == [("h1", "modules-missing", True), ("h2", "modules-missing", True)]
+    assert report["health"] == "unknown"
 
 
 def test_the_code_decides_and_not_the_wording():

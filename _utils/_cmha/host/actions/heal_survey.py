@@ -35,7 +35,7 @@ def main() -> None:
     }
     opts = {
         "cachedir": os.path.dirname(settings["roles_note"]),
-        "pki_dir": settings.get("pki_dir", ""),
+        "pki_dir": settings["pki_dir"],
     }
     survey = salt_internals.call_as_module(lambda: take(settings, **question), grains, opts)
     private_file.put(str(path), json.dumps(survey).encode(), 0o600)
@@ -45,9 +45,7 @@ def main() -> None:
 def take(settings: dict[str, Any], java: str | None, asks_devices: bool) -> Survey:
     """``java`` is the home of the one that the service runs with on the peer. ``asks_devices``: those that
     would fence the peer."""
-    resource, role = settings["resource"], settings["role"]
-    # the script of an earlier release names none
-    units = settings.get("units", [resource])
+    resource, role, units = settings["resource"], settings["role"], settings["units"]
     skipped = [*settings["skipped"], *needs_layout.ONLY_WARN]
     site = needs_layout.Site(settings.get("directories", ()))
     with cmha_bounded.look():

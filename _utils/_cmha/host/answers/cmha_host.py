@@ -222,7 +222,14 @@ def digest(saltenv=None, pillarenv=None):
 
 
 def health(known=None, saltenv=None, pillarenv=None):
-    """What status has to know about this host and its cluster."""
+    """
+    What status has to know about this host and its cluster. An invalid pillar is reported in the answer.
+
+    known
+        What the master knows of this host's pair: a mapping with ``resource``, ``service`` and ``port``; the
+        default is what pillar says. It may also have ``tables``, the digest for ``cmha.tables``, and
+        ``backs_off``, which skips a login that was recently refused.
+    """
     backs_off = bool(known and known.get("backs_off"))
     with cmha_bounded.hurry(_FOR_EACH, _FOR_ALL), refused_logins.backing_off(backs_off):
         seen = cmha_seen.cluster()
