@@ -63,6 +63,17 @@ cmha SBD is known as its files say:
   cmha_daemons.known:
     - names: [sbd, cmha-quorum]
 
+# A shell goes on with the script that it has started with. This restart touches neither SBD nor the cluster.
+cmha quorum is followed by the new script:
+  cmd.run:
+    - name: systemctl try-restart cmha-quorum.service
+    - onlyif: systemctl --quiet is-active cmha-quorum.service
+    - onchanges:
+      - file: cmha /usr/lib/cmha/quorum
+      - file: cmha /etc/systemd/system/cmha-quorum.service
+    - require:
+      - cmha_daemons: cmha SBD is known as its files say
+
 cmha start after a reset:
   cmha_daemons.{{ 'at_boot' if sbd.starts_after_reset else 'not_at_boot' }}:
     - name: cmha-reset

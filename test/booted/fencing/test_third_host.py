@@ -5,6 +5,7 @@ import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import full_disk
 import pytest
 import watchdogs
 from cmhalab.settings import THIRD
@@ -79,6 +80,23 @@ def test_a_host_that_is_cut_off_is_reset_and_comes_back(lab):
     assert_whole(lab)
     assert list_resets(lab, began) == [cut]
     assert "--dports 5405" in lab.on(cut, "iptables-save")
+
+
+def test_a_host_with_a_full_disk_that_returns_while_it_is_fenced_resets_itself_and_comes_back(lab):
+    cut, began = active(lab), time.monotonic()
+    is_fenced = f"stonith_admin --history {minion(cut)} --verbose | grep -Eq ' pending|wishes to'"
+    with full_disk.without_inodes(lab, cut):
+        assert lab.code(cut, "touch", "/var/lib/new") != 0
+        lab.run("cut", cut)
+        wait_for(lab, peer(cut), is_fenced)
+        lab.run("heal", cut)
+        reset = watchdogs.wait_for_reset(lab, cut, began)
+        served(lab, peer(cut))
+        (spell,) = (each for each in lab.active(began) if each.host == peer(cut))
+        assert reset.at < spell.start
+        wait_for(lab, peer(cut), "crm_mon -1 | grep -q 'Online: . cms1.* cms2'", BACK)
+    assert_whole(lab)
+    assert list_resets(lab, began) == [cut]
 
 
 def test_the_watchdog_resets_a_host_whose_sbd_is_frozen(lab):

@@ -147,6 +147,15 @@ debian-12:
       settings: {SBD_DEVICE: '""', SBD_OPTS: '"-n cms1"', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /run/cmha-softdog,
         SBD_WATCHDOG_TIMEOUT: '5'}
       waits: false
+  cmha quorum is followed by the new script:
+    cmd.run:
+      name: systemctl try-restart cmha-quorum.service
+      onchanges:
+      - {file: cmha /usr/lib/cmha/quorum}
+      - {file: cmha /etc/systemd/system/cmha-quorum.service}
+      onlyif: systemctl --quiet is-active cmha-quorum.service
+      require:
+      - {cmha_daemons: cmha SBD is known as its files say}
   cmha start after a reset:
     cmha_daemons.at_boot:
       from_package: true

@@ -162,6 +162,13 @@ def test_no_lock_is_written_where_others_may_write_too(host, everybodys):
     assert (directory / "cmha-boot").is_symlink()
 
 
+def test_a_lock_that_cannot_be_written_does_not_keep_the_cluster_stopped(host):
+    (host.directory / "subsys/cmha-boot").symlink_to("nowhere/lock")
+    host.mark.touch()
+    assert host.run("cmha-boot.init", "start") == 0
+    assert host.did()[1:] == ["corosync start", "pacemaker start"]
+
+
 def test_a_host_without_lock_files(host):
     (host.directory / "subsys").rmdir()
     host.mark.touch()

@@ -1,6 +1,7 @@
 """The scripts beside SBD, and the agent of manual fencing.
 
-Each runs as a copy whose paths and PATH are the test's. That PATH has no real modprobe, reboot or systemctl.
+Each runs as a copy whose paths and PATH are the test's. That PATH has no real modprobe, reboot or systemctl,
+and sysrq-trigger is a plain file.
 """
 
 import re
@@ -11,14 +12,15 @@ from xml.etree import ElementTree
 import pytest
 from wording import has_facts
 
-HARMLESS = ("cat", "grep", "ln", "mkdir", "rm", "sed", "tail", "timeout")
+HARMLESS = ("cat", "grep", "ln", "mkdir", "mv", "rm", "sed", "tail", "timeout", "touch")
 WAIT, PAUSE = 6, 2
 
 # Each pause ends with the next line of "script": ring, quorum, and what the peer's fencer does to this host
 STAND_INS = {
-    "sleep": """
+    "sleep": f"""
+        [ "$1" != 0.1 ] || exec {shutil.which("sleep")} 0.1
         echo "$1" >>slept
-        [ -s script ] || exit 1
+        [ -s script ] || {{ [ ! -e rebooted ] || kill $PPID; exit 1; }}
         sed -i -e '1w now' -e 1d script
     """,
     "corosync-quorumtool": """
@@ -37,10 +39,12 @@ STAND_INS = {
     "mount": '[ ! -s script ] && echo "$*" >>mounted',
     "ps": "cat uptime",
     "systemctl": "cat phase",
-    "sync": "echo cmha-quorum-1/* >>synced",
+    "dd": """
+        case $* in *fsync*) echo "${2##*/}" >>synced ;; esac
+    """,
+    # As in a container, it returns
     "reboot": """
-        echo "$* after $(tail -n 1 synced)" >>rebooted
-        kill $PPID
+        echo "$* after sysrq $(cat sysrq-trigger) and $(tail -n 1 synced)" >>rebooted
     """,
     "modprobe": """
         echo "$*" >>loaded
@@ -57,17 +61,33 @@ class Host:
         for name in HARMLESS:
             (root / "bin" / name).symlink_to(shutil.which(name))
         for name, text in STAND_INS.items():
-            (root / "bin" / name).write_text(f"#!/bin/sh\n{text}\n")
-            (root / "bin" / name).chmod(0o755)
+            self.stand_in(name, text)
+        (root / "sysrq-trigger").touch()
+        (root / "synced").touch()
+        self.shell, self.is_healthy = ["/bin/sh"], True
+
+    def stand_in(self, name, text):
+        path = self.root / "bin" / name
+        path.unlink(missing_ok=True)  # it may be a link to the real program
+        path.write_text(f"#!/bin/sh\n{text}\n")
+        path.chmod(0o755)
+
+    def fill_disk(self):
+        """No mark can be created, even by root: each free name is a link that leads nowhere."""
+        self.marks.mkdir(exist_ok=True)
+        for name in {"stopped", "running", "lost"} - set(self.list_marks()):
+            (self.marks / name).symlink_to("nowhere/mark")
+        self.is_healthy = False
 
     def run(self, script, *arguments, stdin=""):
         text = (self.formula / "cmha/files" / script).read_text()
         text = re.sub(r"(?m)^PATH=.*", "", text)
         text = re.sub(r"/(?:var/lib|sys/class|run)/", "./", text)
+        text = text.replace("/proc/sysrq-trigger", "./sysrq-trigger")
         assert "PATH" not in text
         assert not re.search(r"/(?:s?bin|proc|sys|etc)/", text.removeprefix("#!/bin/sh"))
         return subprocess.run(
-            ["/bin/sh", "-c", text, script, *arguments],
+            [*self.shell, "-c", text, script, *arguments],
             cwd=self.root,
             env={"PATH": str(self.root / "bin"), "NODE": "cms1", "WAIT": str(WAIT)},
             input=stdin,
@@ -80,11 +100,11 @@ class Host:
         """Until a reset, or a crash at the script's end. Returns the marks that are left."""
         (self.root / "script").write_text("".join(f"{line}\n" for line in script))
         done = self.run("sbd/quorum", "watch")
-        assert done.stderr == ""
+        assert done.stderr == "" or not self.is_healthy
         return self.list_marks()
 
     def list_marks(self):
-        return sorted(path.name for path in self.marks.glob("*"))
+        return sorted(path.name for path in self.marks.glob("*") if path.exists())
 
     def lines(self, name):
         path = self.root / name
@@ -121,7 +141,7 @@ def test_a_crash_leaves_no_reason_to_start_again(host):
 
 
 def test_a_reset_for_lost_quorum_does(host):
-    assert host.watch(WHOLE, ALONE) == ["lost", "running"]
+    assert host.watch(WHOLE, ALONE) == ["lost"]
     assert any("lost" in line for line in host.lines("synced"))
 
 
@@ -145,9 +165,7 @@ def test_a_corosync_that_does_not_answer_has_lost_none_either(host):
     assert host.watch(WHOLE, "- silent") == ["running"]
 
 
-@pytest.mark.parametrize(
-    ("seconds", "marks"), [(WAIT, ["lost", "running"]), (WAIT + PAUSE, ["running"])]
-)
+@pytest.mark.parametrize(("seconds", "marks"), [(WAIT, ["lost"]), (WAIT + PAUSE, ["running"])])
 def test_a_loss_is_forgotten_when_no_reset_can_follow_from_it(host, seconds, marks):
     assert host.watch(WHOLE, ALONE, *lasting(seconds, AGAIN)) == marks
     assert host.lines("rebooted") == []
@@ -155,13 +173,13 @@ def test_a_loss_is_forgotten_when_no_reset_can_follow_from_it(host, seconds, mar
 
 def test_a_host_that_is_back_after_its_reset_keeps_the_mark_until_it_has_quorum(host):
     host.watch(WHOLE, ALONE)
-    assert host.watch(ALONE, ALONE) == ["lost", "running"]
+    assert host.watch(ALONE, ALONE) == ["lost"]
     assert host.watch(ALONE, AGAIN) == ["running"]
 
 
-def test_a_clean_stop_leaves_nothing(host):
+def test_a_clean_stop_leaves_no_reason_to_start_or_to_wait(host):
     host.watch(WHOLE, ALONE)
-    assert (host.run("sbd/quorum", "forget").returncode, host.list_marks()) == (0, [])
+    assert (host.run("sbd/quorum", "forget").returncode, host.list_marks()) == (0, ["stopped"])
 
 
 @pytest.mark.parametrize("history", PENDING)
@@ -169,8 +187,89 @@ def test_a_clean_stop_leaves_nothing(host):
 def test_a_host_that_returns_while_it_is_being_fenced_resets_itself(host, away, history):
     marks = host.watch(*lasting(2 * WAIT, WHOLE), *away, AGAIN, f"{AGAIN} {history}")
     (line,) = host.lines("rebooted")
-    assert has_facts(line, "--force --no-sync … after … lost")
-    assert marks == ["lost", "running"]
+    assert has_facts(line, "--force --no-sync … after sysrq b and lost")
+    assert marks == ["lost"]
+
+
+RETURN = (WHOLE, ALONE, f"{AGAIN} {PENDING[0]}")
+
+
+@pytest.fixture(params=[["/bin/sh"], [shutil.which("bash"), "--posix"]], ids=["sh", "bash"])
+def any_shell(host, request):
+    """Red Hat's and SUSE's /bin/sh is bash."""
+    host.shell = request.param
+
+
+@pytest.mark.usefixtures("any_shell")
+class TestWithABrokenDisk:
+    @pytest.mark.parametrize("was_stopped", [False, True])
+    @pytest.mark.parametrize(
+        ("script", "resets"), [(RETURN, 1), ((WHOLE, ALONE), 0)], ids=["returns", "stays cut off"]
+    )
+    def test_a_full_disk_prevents_neither_a_reset_nor_the_return(
+        self, host, was_stopped, script, resets
+    ):
+        host.watch(WHOLE)
+        if was_stopped:
+            host.run("sbd/quorum", "forget")
+        host.fill_disk()
+        assert (host.watch(*script), len(host.lines("rebooted"))) == (["lost"], resets)
+
+    def test_a_read_only_disk_prevents_no_reset(self, host):
+        host.watch(WHOLE)
+        host.fill_disk()
+        host.stand_in("mv", "exit 1")
+        assert (host.watch(*RETURN), len(host.lines("rebooted"))) == (["running"], 1)
+
+    def test_a_disk_without_any_mark_prevents_no_reset(self, host):
+        host.fill_disk()
+        assert (host.watch(*RETURN), len(host.lines("rebooted"))) == ([], 1)
+
+
+def test_a_disk_that_hangs_prevents_no_reset(host):
+    host.watch(WHOLE)
+    host.stand_in("mv", "exec >&- 2>&-; until [ -e rebooted ]; do sleep 0.1; done")
+    host.watch(f"{WHOLE} {PENDING[0]}")
+    assert host.lines("sysrq-trigger") == ["b"]
+
+
+def test_a_reboot_that_returns_is_repeated_and_the_mark_stays(host):
+    marks = host.watch(f"{WHOLE} {PENDING[0]}", *lasting(2 * WAIT, WHOLE))
+    assert (marks, len(host.lines("rebooted"))) == (["lost"], 1 + 2 * WAIT // PAUSE)
+
+
+REBOOT_OF_219 = """
+    case $* in *--no-sync*) exit 1 ;; esac
+    echo "synced after sysrq $(cat sysrq-trigger)" >>rebooted
+"""
+
+
+def test_with_systemd_219_sysrq_resets_the_host_before_anything_syncs(host):
+    host.stand_in("reboot", REBOOT_OF_219)
+    marks = host.watch(*RETURN)
+    assert (host.lines("rebooted"), marks) == (["synced after sysrq b"], ["lost"])
+
+
+@pytest.mark.usefixtures("any_shell")
+def test_with_systemd_219_and_without_sysrq_it_reboots(host):
+    host.stand_in("reboot", REBOOT_OF_219)
+    (host.root / "sysrq-trigger").unlink()
+    (host.root / "sysrq-trigger").mkdir()
+    host.is_healthy = False
+    assert (host.watch(*RETURN), len(host.lines("rebooted"))) == (["lost"], 1)
+
+
+@pytest.mark.parametrize("left", [["running"], ["lost", "running"]])
+def test_the_marks_of_e2d3b404_are_understood(host, left):
+    host.marks.mkdir()
+    for name in left:
+        (host.marks / name).touch()
+    (host.root / "uptime").write_text("2\n")
+    (host.root / "phase").write_text("starting\n")
+    host.run("sbd/quorum", "wait")
+    assert host.lines("slept") == [str(WAIT - 2)]
+    assert host.watch(ALONE) == left
+    assert host.watch(WHOLE) == ["running"]
 
 
 @pytest.mark.parametrize("history", ["", *OVER])
@@ -188,10 +287,11 @@ def test_a_quiet_pairs_fencer_is_left_alone(host):
     ("has_crashed", "uptime", "slept"),
     [(True, 2, [str(WAIT - 2)]), (True, WAIT, []), (False, 2, [])],
 )
+@pytest.mark.parametrize("last", [WHOLE, ALONE])
 def test_after_a_reset_the_cluster_starts_when_the_peer_has_finished_fencing(
-    host, has_crashed, uptime, slept
+    host, last, has_crashed, uptime, slept
 ):
-    host.watch(WHOLE)
+    host.watch(WHOLE, last)
     if not has_crashed:
         host.run("sbd/quorum", "forget")
     (host.root / "slept").unlink()
@@ -268,3 +368,11 @@ def test_it_describes_itself(host):
     agent = ElementTree.fromstring(done.stdout)
     assert (done.returncode, agent.get("name")) == (0, "fence_cmha_manual")
     assert {each.get("name") for each in agent.iter("action")} >= {"reboot", "off", "monitor"}
+
+
+def test_it_describes_itself_without_room_in_tmp(host):
+    """At this level, as before 5.1, bash writes a here-document to a file."""
+    no_room = 'trap "" XFSZ; ulimit -f 0; BASH_COMPAT=50 exec "$0" --posix "$@"'
+    host.shell = ["/bin/sh", "-c", no_room, shutil.which("bash")]
+    done = ask_agent(host, "metadata")
+    assert (done.returncode, ElementTree.fromstring(done.stdout).tag) == (0, "resource-agent")
