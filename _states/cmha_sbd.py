@@ -53,7 +53,7 @@ def configured(name, settings, waits=False):
     name
         The file.
     settings
-        Mapping of names to text, as the file has them.
+        Mapping of names to text, as the file has them. A setting whose value is ``None`` is removed.
     waits
         Only raise that property, and leave the file unchanged.
 
@@ -63,7 +63,6 @@ def configured(name, settings, waits=False):
           cmha_sbd.configured:
             - settings: {SBD_DEVICE: '"/dev/disk/by-id/scsi-3600a0b80"', SBD_WATCHDOG_TIMEOUT: '5'}
     """
-    how = {"key_values": settings, "separator": "=", "uncomment": "#", "append_if_not_found": True}
     try:
         if not watchdog_timeout.gives_time(settings, test=__opts__["test"]):
             said = (
@@ -76,6 +75,16 @@ def configured(name, settings, waits=False):
     if waits:
         said = "SBD gets its settings when Corosync has got its own"
         return {"name": name, "result": True, "changes": {}, "comment": said}
+    present = {key: value for key, value in settings.items() if value is not None}
+    ret = _write(name, present)
+    for key in settings:
+        if key not in present and ret["result"] is not False:
+            ret = _remove(name, key, ret)
+    return ret
+
+
+def _write(name, settings):
+    how = {"key_values": settings, "separator": "=", "uncomment": "#", "append_if_not_found": True}
     if __opts__["test"]:
         # its package may be yet to come
         return __states__["file.keyvalue"](name, ignore_if_missing=True, **how)
@@ -88,6 +97,23 @@ def configured(name, settings, waits=False):
             loose = rf"^(?!{key}=[^\\\n]*$)[ \t]*{key}[ \t]*=(?:\\\n|[^\n])*"
             __salt__["file.replace"](name, loose, f"{key}={value}", backup=False)
     return __states__["file.keyvalue"](name, **how)
+
+
+def _remove(name, key, ret):
+    """Returns ``ret`` with that change."""
+    line = rf"^[ \t]*{key}[ \t]*=(?:\\\n|[^\n])*\n?"
+    is_test = __opts__["test"]
+    diff = __salt__["file.replace"](
+        name, line, "", backup=False, dry_run=is_test, ignore_if_missing=True
+    )
+    if not diff:
+        return ret
+    return {
+        **ret,
+        "result": None if is_test else True,
+        "changes": {**ret["changes"], "diff": ret["changes"].get("diff", "") + diff},
+        "comment": f"{key} {'would be' if is_test else 'was'} removed from {name}",
+    }
 
 
 def disks_prepared(name, wanted, here=True):

@@ -221,3 +221,26 @@ def test_no_state_is_begun_on_a_host_of_another_cluster(minion, foreign_host, se
     assert {each["__sls__"] for each in states} >= {f"cmha.{name}" for name in files}
     begun = {each["__sls__"] for each in states if not each["comment"].startswith(NOT_BEGUN)}
     assert begun == set()
+
+
+@pytest.mark.parametrize(
+    "device", ['SBD_DEVICE=""\n', " SBD_DEVICE = \n", 'SBD_DEVICE=/dev/a\nSBD_DEVICE=\\\n""\n', ""]
+)
+def test_sbd_without_a_disk_has_no_sbd_device(minion, show, tmp_path, device):
+    """sbd up to 1.4.0 exits if it is set and empty."""
+    state = show({**SITE, "qnetd": "third"}, "cmha.sbd")["cmha SBD's settings"]["cmha_sbd"]
+    settings = next(each["settings"] for each in state if "settings" in each)
+    rest = "".join(f"{key}={value}\n" for key, value in settings.items() if key != "SBD_DEVICE")
+    path, comment = tmp_path / "sbd", '#SBD_DEVICE=""\n'
+    path.write_text(comment + device + rest)
+
+    def apply(test):
+        arguments = {"settings": settings, "test": test}
+        (ret,) = minion.cmd("state.single", "cmha_sbd.configured", str(path), **arguments).values()
+        return ret["result"], bool(ret["changes"])
+
+    assert apply(test=True) == ((None, True) if device else (True, False))
+    assert path.read_text() == comment + device + rest
+    assert apply(test=False) == (True, bool(device))
+    assert path.read_text() == comment + rest
+    assert apply(test=False) == (True, False)

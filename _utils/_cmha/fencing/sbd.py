@@ -197,10 +197,10 @@ def set_up(pair, nodes, stays_out=False):
     stays_out
         Whether pillar itself says that no cluster starts at boot.
 
-    Returns a mapping: ``settings``, as its file has them; ``names``, by minion id the name that SBD goes by;
-    ``disks``, a list; ``timeout``, the seconds that pillar gives the watchdog, or ``None``; ``sync_timeout``,
-    the quorum device's milliseconds, or ``None``; ``starts_after_reset``. ``None`` where pillar leaves SBD
-    alone.
+    Returns a mapping: ``settings``, as its file has them, ``None`` for one that must be absent; ``names``, by
+    minion id the name that SBD goes by; ``disks``, a list; ``timeout``, the seconds that pillar gives the
+    watchdog, or ``None``; ``sync_timeout``, the quorum device's milliseconds, or ``None``;
+    ``starts_after_reset``. ``None`` where pillar leaves SBD alone.
     """
     sbd = pair["fencing"].get("sbd")
     if sbd is None:
@@ -210,7 +210,8 @@ def set_up(pair, nodes, stays_out=False):
     own = pair["fencing"]["nodes"] if by_disk else {}
     return {
         "settings": {
-            "SBD_DEVICE": f'"{";".join(shared)}"',
+            # sbd up to 1.4.0 exits if this is set and empty
+            "SBD_DEVICE": f'"{";".join(shared)}"' if shared else None,
             "SBD_PACEMAKER": "yes",
             "SBD_WATCHDOG_DEV": sbd.get("SBD_WATCHDOG_DEV", SOFTDOG),
             "SBD_WATCHDOG_TIMEOUT": str(_timeout(sbd, pair)),

@@ -118,7 +118,7 @@ debian-12:
       wanted:
         disks: []
         names: {cms1: cms1, cms2: cms2}
-        settings: {SBD_DEVICE: '""', SBD_OPTS: '"-n cms1"', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /run/cmha-softdog,
+        settings: {SBD_DEVICE: null, SBD_OPTS: '"-n cms1"', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /run/cmha-softdog,
           SBD_WATCHDOG_TIMEOUT: '5'}
         starts_after_reset: true
         sync_timeout: null
@@ -144,7 +144,7 @@ debian-12:
       name: /etc/default/sbd
       require:
       - {cmha_daemons: cmha SBD is known as its files say}
-      settings: {SBD_DEVICE: '""', SBD_OPTS: '"-n cms1"', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /run/cmha-softdog,
+      settings: {SBD_DEVICE: null, SBD_OPTS: '"-n cms1"', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /run/cmha-softdog,
         SBD_WATCHDOG_TIMEOUT: '5'}
       waits: false
   cmha quorum is followed by the new script:

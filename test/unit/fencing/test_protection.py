@@ -104,7 +104,7 @@ WATCHDOGS = {
     "devices": [],
     "quorum": {**VOTER, "device.timeout": "5000", "device.sync_timeout": "15000"},
     "sbd": {
-        "SBD_DEVICE": '""',
+        "SBD_DEVICE": None,
         "SBD_PACEMAKER": "yes",
         "SBD_WATCHDOG_DEV": "/run/cmha-softdog",
         "SBD_WATCHDOG_TIMEOUT": "20",

@@ -103,7 +103,7 @@ def test_without_a_disk_the_cluster_counts_on_watchdogs(cms, said, sync_timeout,
     pair = cms({"sbd": said}, qnetd="third", corosync={"quorum": {"device": device}})
     assert pair["fencing"]["sbd"] == {
         "settings": {
-            "SBD_DEVICE": '""',
+            "SBD_DEVICE": None,
             "SBD_PACEMAKER": "yes",
             "SBD_WATCHDOG_DEV": "/run/cmha-softdog",
             "SBD_WATCHDOG_TIMEOUT": timeout,

@@ -344,6 +344,17 @@ def test_sbd_waits_for_the_next_start(sbd, tmp_path):
     assert sbd.pending(WANTED) == {"SBD": {"old": None, "new": "runs"}}
 
 
+def test_the_removal_of_an_empty_sbd_device_needs_no_restart(sbd, tmp_path):
+    wanted = {"settings": {"SBD_DEVICE": None}}
+    (tmp_path / "settings").write_text('SBD_DEVICE=""')
+    assert sbd.pending(wanted) == {}
+    sbd.remember()
+    (tmp_path / "settings").write_text("")
+    assert sbd.pending(wanted) == {}
+    (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
+    assert sbd.pending(wanted) == {"SBD_DEVICE": {"old": "/dev/a", "new": ""}}
+
+
 def test_which_disks_a_host_finds(sbd):
     sbd.disks.update({"/dev/a": {"id": "77"}, "/dev/b": None})
     assert sbd.disks_found(WANTED) == {"/dev/a": "77", "/dev/b": None}

@@ -145,7 +145,8 @@ def pending(wanted, is_over=False):
     """
     if not wanted:
         return {"SBD": {"old": "runs", "new": None}} if is_over and running() else {}
-    declared = {name: value.strip("\"'") for name, value in wanted["settings"].items()}
+    # to an SBD that runs, an empty setting and a missing one are the same
+    declared = {name: (value or "").strip("\"'") for name, value in wanted["settings"].items()}
     there = {name: _setting(name, "") for name in declared}
     changes = {
         name: {"old": there[name] or None, "new": value}
