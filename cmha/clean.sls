@@ -13,6 +13,7 @@ include:
   - cmha.no_heal
   - cmha.no_hold
   - cmha.no_sbd
+  - cmha.no_vote
 
 cmha cluster is stopped before:
   cmha_corosync.stopped:
@@ -23,6 +24,9 @@ cmha cluster is stopped before:
 {% endif %}
 {% if salt['file.file_exists']('/usr/lib/cmha/heal') %}
       - service: cmha no healer
+{% endif %}
+{% if salt['file.file_exists']('/usr/lib/cmha/vote') %}
+      - service: cmha no vote
 {% endif %}
 {% if cmha.get('guard_files') %}
       - file: cmha no start guard

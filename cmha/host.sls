@@ -8,6 +8,11 @@ include:
   - cmha.upgrades
   - cmha.packages
   - cmha.autostart
+{% if cmha.get('keeps_vote') %}
+  - cmha.vote
+{% else %}
+  - cmha.no_vote
+{% endif %}
 {% if cmha.fencing.sbd %}
   - cmha.sbd
 {% endif %}

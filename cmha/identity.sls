@@ -14,4 +14,5 @@ cmha whose cluster is here:
       - sls: cmha.no_guard
       - sls: cmha.no_heal
       - sls: cmha.no_hold
+      - sls: cmha.no_vote
 {% endif %}

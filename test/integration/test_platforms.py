@@ -17,7 +17,7 @@ import pytest
 import recipes
 import salt.loader
 import yaml
-from pillars import SITE, with_
+from pillars import IPMI, SITE, with_
 from salt.exceptions import CommandExecutionError
 from salt.grains import core
 
@@ -256,6 +256,27 @@ def test_a_third_host_brings_sbd_before_corosync_starts(minion, settings):
     assert "cmha_daemons.at_boot" in sbd["cmha SBD starts with Corosync"]
     (corosync,) = files["cmha.start"]["cmha corosync runs"].values()
     assert {"sls": "cmha.sbd"} in corosync["require"]
+
+
+@pytest.mark.parametrize(
+    ("sls", "settings", "has_it"),
+    [
+        ("cmha.host", {"qnetd": "third"}, True),
+        ("cmha.host", {"qnetd": "third", "fencing": IPMI}, True),
+        ("cmha.host", {}, False),
+        ("cmha.clean", {"qnetd": "third"}, False),
+    ],
+)
+def test_cmha_vote_comes_and_goes_with_the_quorum_device(
+    minion, monkeypatch, sls, settings, has_it
+):
+    modules, is_file = minion(reports(BASE)[0]), os.path.isfile
+    monkeypatch.setattr(
+        os.path, "isfile", lambda path: path == "/usr/lib/cmha/vote" or is_file(path)
+    )
+    pillar = {**SITE, "pairs": {"cms": {**SITE["pairs"]["cms"], **settings}}}
+    files = show(modules, pillar, [sls])
+    assert ("cmha.vote" in files, "cmha.no_vote" in files) == (has_it, not has_it)
 
 
 AGENT_STOPS = ("hard_stop_confirmed", "next_stop_hard", "stop_supervisord")

@@ -199,9 +199,8 @@ def foreign_host(file_root, monkeypatch, request):
     # The other cluster may be cmha's too, and then has files to lose.
     is_there, is_file = os.path.lexists, os.path.isfile
     monkeypatch.setattr(os.path, "lexists", lambda path: "cmha" in str(path) or is_there(path))
-    monkeypatch.setattr(
-        os.path, "isfile", lambda path: path == "/usr/lib/cmha/heal" or is_file(path)
-    )
+    scripts = ("/usr/lib/cmha/heal", "/usr/lib/cmha/vote")
+    monkeypatch.setattr(os.path, "isfile", lambda path: path in scripts or is_file(path))
     return own.stem
 
 
@@ -209,7 +208,8 @@ def foreign_host(file_root, monkeypatch, request):
     ("settings", "files"),
     [
         ({"self_heal": True}, {"hold", "server", "guard", "heal", "alerts"}),
-        (SWITCHED_OFF, {"no_alerts", "no_guard", "no_heal", "no_hold"}),
+        (SWITCHED_OFF, {"no_alerts", "no_guard", "no_heal", "no_hold", "no_vote"}),
+        ({"qnetd": "third", "pacemaker": {"properties": {"stonith-enabled": False}}}, {"vote"}),
         ({"start_on_boot": "always"}, {"no_boot"}),
         ({"start_on_boot": "after_clean_shutdown"}, {"boot"}),
     ],

@@ -24,6 +24,7 @@ _PROGRAMS = {
     "cmha.boot": "the service cmha-boot",
     "cmha.qnetd": "corosync-qnetd",
     "cmha.sbd": "the units and scripts for SBD",
+    "cmha.vote": "the service cmha-vote",
     "cmha.manual_fencing": "the agent for manual fencing",
 }
 _OF_FILES = {
@@ -33,6 +34,7 @@ _OF_FILES = {
     "cmha.no_hold": Change("remove", "the units for stop_by_hand"),
     "cmha.no_boot": Change("remove", "the service cmha-boot"),
     "cmha.no_sbd": Change("remove", "the units and scripts for SBD"),
+    "cmha.no_vote": Change("remove", "the service cmha-vote"),
     "cmha.upgrades": Change(
         "exclude", "the cluster's and Cloudera's packages", " from automatic upgrades"
     ),

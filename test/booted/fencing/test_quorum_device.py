@@ -201,5 +201,6 @@ def test_a_pair_goes_back_to_the_guides_quorum(lab, with_device):
     for host in CMS:
         assert "2Node" in lab.on(host, "corosync-quorumtool", "-s")
         assert lab.code(host, "systemctl", "is-active", "--quiet", "corosync-qdevice") != 0
+        assert lab.on(host, "find", "/etc/systemd", "/usr/lib/cmha", "-name", "*vote*") == ""
     code, report = status(lab)
     assert (code, report["problems"]) == (0, [])

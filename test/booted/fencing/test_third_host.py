@@ -19,6 +19,8 @@ pytestmark = pytest.mark.lab(
 )
 
 BACK = 300  # seconds for a boot, the wait after it, the wait for the peer, and a start
+VOTES = "corosync-quorumtool -s | grep -q 'A,V,NMW.*local'"
+REINSTALL = ("apt-get", "install", "--reinstall", "--yes", "corosync-qdevice")
 
 
 def minion(host):
@@ -56,6 +58,43 @@ def test_the_watchdogs_are_armed_and_a_second_run_changes_nothing(lab):
     done = lab.orchestrate()
     assert (done.code, done.changed, done.warnings) == (0, {}, [])
     assert_whole(lab)
+
+
+def test_after_an_upgrade_of_qdevice_the_standbys_shutdown_resets_nobody(lab):
+    here, began = active(lab), time.monotonic()
+    before = lab.on(here, "pidof", "corosync-qdevice")
+    with lab.client() as seen:
+        lab.on(here, *REINSTALL)
+        wait_for(lab, here, VOTES)
+        assert lab.on(here, "pidof", "corosync-qdevice") != before
+        lab.run("reboot", peer(here))
+        assert lab.code(here, "sh", "-c", "corosync-quorumtool -s | grep -q 'Quorate: *Yes'") == 0
+    assert (seen["missed"], watchdogs.resets(lab, here, began)) == ([], [])
+
+
+def test_neither_a_boot_nor_a_package_nor_a_highstate_starts_a_stopped_cluster(lab):
+    standby = peer(active(lab))
+    lab.on(standby, *REINSTALL)
+    lab.wait_for_minions(standby)
+    (states,) = lab.state([minion(standby)]).values()
+    assert all(each["result"] for each in states.values()), states
+    units = lab.on(
+        standby, "systemctl", "is-active", "corosync", "corosync-qdevice", "cmha-vote", check=False
+    )
+    assert units.split() == ["inactive"] * 3
+
+
+def test_a_cluster_that_is_started_by_hand_gets_the_vote(lab):
+    here, began = active(lab), time.monotonic()
+    lab.on(peer(here), "systemctl", "start", "pacemaker")
+    wait_for(lab, peer(here), VOTES)
+    assert_whole(lab)
+    lab.run("reboot", here)
+    served(lab, peer(here))
+    lab.wait_for_minions(here)
+    assert acted(lab, "rejoin", minion(here))[0] == 0
+    assert_whole(lab)
+    assert watchdogs.resets(lab, peer(here), began) == []
 
 
 def test_a_network_that_is_away_for_15_seconds_resets_nobody(lab):
@@ -187,6 +226,6 @@ def test_a_whole_pair_misses_nothing_while_the_third_host_reboots(lab):
     with lab.client() as seen:
         lab.run("reboot", THIRD)
         for host in CMS:
-            wait_for(lab, host, "corosync-quorumtool -s | grep -q 'A,V,NMW.*local'")
+            wait_for(lab, host, VOTES)
     assert (seen["missed"], list_resets(lab, began)) == ([], [])
     assert_whole(lab)

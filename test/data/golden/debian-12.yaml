@@ -566,6 +566,7 @@ cms1:
         - {sls: cmha.no_guard}
         - {sls: cmha.no_heal}
         - {sls: cmha.no_hold}
+        - {sls: cmha.no_vote}
   cmha.managed:
     cmha cluster manages cloudera-scm-server:
       cmha_maintenance.left:
@@ -833,6 +834,57 @@ cms1:
         nodes: [cms1, cms2]
         port: 7180
         timeout: 600
+  cmha.vote:
+    cmha /etc/systemd/system/cmha-vote.service:
+      file.managed:
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cmha-vote.service
+        onchanges_in:
+        - {cmd: cmha vote is kept by the new script}
+        require:
+        - {sls: cmha.packages}
+        require_in:
+        - {cmha_daemons: cmha vote is known as its files say}
+        source: salt://cmha/files/vote/cmha-vote.service
+        user: root
+    cmha /usr/lib/cmha/vote:
+      file.managed:
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /usr/lib/cmha/vote
+        onchanges_in:
+        - {cmd: cmha vote is kept by the new script}
+        require:
+        - {sls: cmha.packages}
+        require_in:
+        - {cmha_daemons: cmha vote is known as its files say}
+        source: salt://cmha/files/vote/vote
+        user: root
+    cmha vote is kept:
+      cmd.run:
+        name: systemctl --job-mode=ignore-requirements start cmha-vote.service
+        onlyif: systemctl --quiet is-active corosync.service && ! systemctl --quiet is-active cmha-vote.service
+        require:
+        - {cmd: cmha vote is kept by the new script}
+    cmha vote is kept by the new script:
+      cmd.run:
+        name: systemctl --job-mode=ignore-requirements try-restart cmha-vote.service
+        onlyif: systemctl --quiet is-active cmha-vote.service
+        require:
+        - {cmha_daemons: cmha vote starts with Corosync}
+    cmha vote is known as its files say:
+      cmha_daemons.known: {name: cmha-vote}
+    cmha vote starts with Corosync:
+      cmha_daemons.at_boot:
+        from_package: true
+        name: cmha-vote
+        require:
+        - {cmha_daemons: cmha vote is known as its files say}
   cmha.waiting:
     cmha corosync.conf waits for the orchestration:
       test.show_notification: {text: 'cms1 has no key for Corosync yet, so corosync.conf isn''t written.
@@ -1443,6 +1495,7 @@ mgmt1:
         - {sls: cmha.no_guard}
         - {sls: cmha.no_heal}
         - {sls: cmha.no_hold}
+        - {sls: cmha.no_vote}
   cmha.managed:
     cmha cluster manages cloudera-scm-agent:
       cmha_maintenance.left:
@@ -1710,6 +1763,57 @@ mgmt1:
         nodes: [mgmt1, mgmt2]
         port: null
         timeout: 600
+  cmha.vote:
+    cmha /etc/systemd/system/cmha-vote.service:
+      file.managed:
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cmha-vote.service
+        onchanges_in:
+        - {cmd: cmha vote is kept by the new script}
+        require:
+        - {sls: cmha.packages}
+        require_in:
+        - {cmha_daemons: cmha vote is known as its files say}
+        source: salt://cmha/files/vote/cmha-vote.service
+        user: root
+    cmha /usr/lib/cmha/vote:
+      file.managed:
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /usr/lib/cmha/vote
+        onchanges_in:
+        - {cmd: cmha vote is kept by the new script}
+        require:
+        - {sls: cmha.packages}
+        require_in:
+        - {cmha_daemons: cmha vote is known as its files say}
+        source: salt://cmha/files/vote/vote
+        user: root
+    cmha vote is kept:
+      cmd.run:
+        name: systemctl --job-mode=ignore-requirements start cmha-vote.service
+        onlyif: systemctl --quiet is-active corosync.service && ! systemctl --quiet is-active cmha-vote.service
+        require:
+        - {cmd: cmha vote is kept by the new script}
+    cmha vote is kept by the new script:
+      cmd.run:
+        name: systemctl --job-mode=ignore-requirements try-restart cmha-vote.service
+        onlyif: systemctl --quiet is-active cmha-vote.service
+        require:
+        - {cmha_daemons: cmha vote starts with Corosync}
+    cmha vote is known as its files say:
+      cmha_daemons.known: {name: cmha-vote}
+    cmha vote starts with Corosync:
+      cmha_daemons.at_boot:
+        from_package: true
+        name: cmha-vote
+        require:
+        - {cmha_daemons: cmha vote is known as its files say}
   cmha.waiting:
     cmha corosync.conf waits for the orchestration:
       test.show_notification: {text: 'mgmt1 has no key for Corosync yet, so corosync.conf isn''t written.

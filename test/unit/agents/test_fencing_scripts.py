@@ -376,3 +376,59 @@ def test_it_describes_itself_without_room_in_tmp(host):
     host.shell = ["/bin/sh", "-c", no_room, shutil.which("bash")]
     done = ask_agent(host, "metadata")
     assert (done.returncode, ElementTree.fromstring(done.stdout).tag) == (0, "resource-agent")
+
+
+# Each pause ends with the next line of "script": Corosync's nodes, and whether corosync-qdevice runs
+OF_VOTE = {
+    "sleep": """
+        [ -s script ] || kill $PPID
+        echo "$1" >>slept
+        sed -i -e '1w next' -e 1d script && mv next now
+    """,
+    "corosync-cmapctl": "read -r nodes _ <now; [ $nodes != silent ] && [ ! -e no-device ]",
+    "corosync-quorumtool": 'read -r nodes _ <now; echo "Nodes:            $nodes"',
+    "systemctl": """
+        read -r _ daemon <now
+        case $* in
+            *is-active*) [ "$daemon" = runs ] ;;
+            *) echo "$*" >>started && [ ! -e fails ] ;;
+        esac
+    """,
+}
+
+
+def keep_vote(host, first, *script):
+    """Returns the starts."""
+    for name, text in OF_VOTE.items():
+        host.stand_in(name, text)
+    (host.root / "now").write_text(f"{first}\n")
+    (host.root / "script").write_text("".join(f"{line}\n" for line in script))
+    assert host.run("vote/vote").stderr == ""
+    return host.lines("started")
+
+
+@pytest.mark.parametrize(
+    ("script", "starts"),
+    [
+        pytest.param(["2 runs"] * 3, 0, id="healthy"),
+        pytest.param(["1 no", "2 no", "2 no", "2 runs"], 1, id="started by hand"),
+        pytest.param(["2 runs", "2 no", "2 no", "2 runs"], 1, id="upgraded"),
+        pytest.param(["1 runs", "1 no", "1 no", "1 runs"], 1, id="upgraded on a sole host"),
+        pytest.param(["2 no", "1 no", "1 runs"], 1, id="the peer leaves meanwhile"),
+        pytest.param(["1 no"] * 4, 0, id="started alone"),
+        pytest.param(["2 runs", "2 no", "silent no", "silent no"], 0, id="Corosync stops"),
+    ],
+)
+def test_when_corosync_qdevice_is_started(host, script, starts):
+    assert keep_vote(host, *script) == ["--job-mode=fail start corosync-qdevice.service"] * starts
+
+
+def test_it_is_not_started_for_a_corosync_that_has_no_device_yet(host):
+    (host.root / "no-device").touch()
+    assert keep_vote(host, *["2 no"] * 4) == []
+
+
+def test_a_start_that_fails_is_repeated_after_a_longer_pause(host):
+    (host.root / "fails").touch()
+    assert len(keep_vote(host, *["2 no"] * 5)) == 2
+    assert host.lines("slept")[:4] == ["2", "10", "2", "2"]

@@ -561,6 +561,7 @@ def test_a_stop(running, function, maintenance):
     assert getattr(module, function)() is True
     assert [each for each in module.called if "stop" in each] == [
         "stop pacemaker",
+        "stop cmha-vote",
         "stop corosync-qdevice",
         "stop corosync",
     ]

@@ -124,6 +124,8 @@ def _stop(service: str) -> bool:
     """Whether it has ended. systemd goes on with a stop that isn't waited for, and so restarts nothing."""
     if salt.utils.systemd.booted():
         command = ["systemctl", "stop", f"{service}.service"]
+        if service == "corosync-qdevice":
+            command.append("cmha-vote.service")  # which would start it again
     else:
         command = ["service", service, "stop"]
     cmha_bounded.run(command, _STOP_SECONDS)

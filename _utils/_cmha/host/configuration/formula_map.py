@@ -155,6 +155,7 @@ def mapping(defaults, platforms, pillar=None, gets_key=False):
         "sbd_files": fencing_map.SBD_FILES,
         "wants_certificate": quorum_device.wants_certificate(pair),
         "device_port": quorum_device.port(pair),
+        "keeps_vote": has_device and __grains__.get("init") == "systemd",
         "daemons": daemons,
         "supervisors": supervisors,
         "idle_daemons": [

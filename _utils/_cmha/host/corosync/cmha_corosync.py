@@ -411,7 +411,8 @@ def _stop_in_order():
 
 def _stop_daemons():
     device = cmha_platform.service("corosync-qdevice", __grains__.get("init"))
-    for daemon in ("pacemaker", device, "corosync"):
+    # cmha-vote would start the device's daemon again
+    for daemon in ("pacemaker", "cmha-vote", device, "corosync"):
         cmha_daemons.stop(daemon)
 
 
