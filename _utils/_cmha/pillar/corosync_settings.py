@@ -7,6 +7,7 @@ this major version doesn't know or can't do, and where pillar says it.
 
 from _cmha.corosync import keys as corosync_keys
 from _cmha.corosync import totem as corosync_totem
+from _cmha.corosync import vote_times
 from _cmha.pillar.paths import place_of
 from _cmha.pillar.validators import SiteError
 from _cmha.util import versions as version_order
@@ -39,7 +40,7 @@ def for_version(pair, major, version=None, key_by_default=True):
     What pillar leaves open follows from what it says. Traffic is encrypted: by 3.x over knet, which alone
     can; by 1.x and 2.x with ``secauth``. Several links, or encryption, make 3.x's transport knet;
     two rings give 1.x and 2.x a ``rrp_mode``; a quorum device, or the tie breaker, takes the place of
-    ``two_node``.
+    ``two_node``. Before 3.1, a quorum device makes the token longer.
 
     pair
         A pair, as ``cmha_site.site`` makes it.
@@ -67,6 +68,8 @@ def for_version(pair, major, version=None, key_by_default=True):
     device = corosync["quorum"].get("device")
     if device and device["net"].get("algorithm", "ffsplit") == "ffsplit":
         device.setdefault("votes", 1)  # without it, corosync-qdevice doesn't start this algorithm
+    if device and (token := _token(corosync["totem"], device, major, version)):
+        corosync["totem"]["token"] = token
     pair["corosync"] = corosync
     _check_links(pair, major, said)
     _check_families(pair, said)
@@ -136,6 +139,14 @@ def _follows(pair, major, said, key_by_default):
     if "device" in quorum or quorum.get("auto_tie_breaker"):
         follows["quorum"]["two_node"] = 0
     return follows
+
+
+def _token(totem: dict, device: dict, major: int, version: "str | None") -> "int | None":
+    """No node can ask for qnetd's version. The platforms with the slow one have a Corosync before 3.1."""
+    is_old = major < 3 or version_order.is_before(version, "3.1.0")
+    if not is_old or "token" in totem or "consensus" in totem:
+        return None
+    return vote_times.token_for_old_qnetd(device)
 
 
 def _wants_crypto(totem):

@@ -7,7 +7,9 @@ from pillars import IPMI, SITE
 
 from _cmha.cib import configuration
 from _cmha.fencing import manual
+from _cmha.host.configuration import fencing_map
 from _cmha.host.sbd import cmha_sbd
+from _cmha.pillar import corosync_settings
 
 WAIT = "stonith-watchdog-timeout"
 QNETD = {"qnetd": "third"}
@@ -102,6 +104,22 @@ def test_a_host_that_was_reset_waits_longer_than_its_peer(mapped):
     pair = mapped(QNETD)
     assert pair["pacemaker"]["properties"][WAIT] == "45s"
     assert pair["fencing"]["sbd"]["unit"] == {"node": "cms2", "is_softdog": True, "wait": 60}
+
+
+@pytest.mark.parametrize(
+    ("settings", "version", "wait"),
+    [
+        (QNETD, "3.1.7", 60),
+        (QNETD, "2.4.5", 45 + 22),
+        ({**QNETD, "corosync": {"totem": {"token": 10000}}}, "3.1.7", 45 + 37),
+        ({**QNETD, **DISK}, "2.4.5", 0),
+    ],
+)
+def test_it_also_waits_for_as_long_as_its_peer_may_wait_for_the_vote(
+    mapped, settings, version, wait
+):
+    pair = corosync_settings.for_version(mapped(settings), int(version[0]), version)
+    assert fencing_map.with_token(pair)["fencing"]["sbd"]["unit"]["wait"] == wait
 
 
 @pytest.mark.parametrize(

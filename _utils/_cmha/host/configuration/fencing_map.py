@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import glob
+import math
 from typing import Any
 
 from _cmha.cib import configuration
+from _cmha.corosync import quorum_device, vote_times
 from _cmha.fencing import manual, sbd, stop_timeout
 from _cmha.host.corosync import device_address
 from _cmha.host.sbd import cmha_sbd
@@ -46,6 +48,18 @@ def with_settings(pair: Pair, node: dict[str, Any], xml: str) -> Pair:
         "sbd_is_over": is_over,
         "sbd_can_go": is_over and not is_counted_on,
     }
+
+
+def with_token(pair: Pair) -> Pair:
+    """Once Corosync's settings are complete: with a token of its own, the peer may begin to fence later."""
+    wanted, totem = pair["fencing"]["sbd"], pair["corosync"]["totem"]
+    device = quorum_device.declared(pair)
+    if not (wanted and wanted["unit"]["wait"] and device and totem.get("token")):
+        return pair
+    later = math.ceil(vote_times.longest_wait(totem, device) / 1000) - _TO_NOTICE
+    unit = {"wait": wanted["unit"]["wait"] + max(later, 0)}
+    longer: Pair = overlaid(pair, {"fencing": {"sbd": {"unit": unit}}})
+    return longer
 
 
 def list_wrappers() -> list[str]:

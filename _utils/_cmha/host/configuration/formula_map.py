@@ -113,7 +113,7 @@ def mapping(defaults, platforms, pillar=None, gets_key=False):
             "corosync", pair["versions"].get("corosync")
         )
         major = cmha_corosync.major(platform["corosync_major"], version)
-        pair = _for_corosync(pair, major, version, gets_key)
+        pair = fencing_map.with_token(_for_corosync(pair, major, version, gets_key))
         rules = cmha_firewall.rules(pair)
         firewall = _firewall(pair["firewall"], platform) if rules else pair["firewall"]
         backend = firewall["backend"] if rules else None
