@@ -4,8 +4,19 @@ import json
 from contextlib import contextmanager
 
 import pytest
-from day_two import SERVER, active_node, at_rest, it_is_good, orchestrate, peer, served, status
+from day_two import (
+    SERVER,
+    acted,
+    active_node,
+    at_rest,
+    it_is_good,
+    orchestrate,
+    peer,
+    served,
+    status,
+)
 from labs import CMS
+from unguarded import forget_what_has_served
 
 pytestmark = pytest.mark.lab(begins="converged cms")
 
@@ -22,6 +33,7 @@ def changed(lab, hosts, do, undo):
     finally:
         for host in hosts:
             lab.on(host, "sh", "-c", undo, check=False)
+        forget_what_has_served(lab, hosts[0])
 
 
 def it_is_unfit(lab, code, *words):
@@ -54,6 +66,7 @@ def test_a_directory_of_fstab_is_mounted_on_the_active_host_only(lab):
         f"umount {DIRECTORY}; rmdir {DIRECTORY}; sed -i '/cloudera-scm-server/d' /etc/fstab",
     ):
         lab.on(here, "mount", DIRECTORY)
+        lab.state([here], "cmha")  # the pair's record gets the mount
         it_is_unfit(lab, "directory-not-mounted", f"mount {DIRECTORY}")
         done = orchestrate(lab)
         assert (done.code, done.failed) == (0, []), done.printed
@@ -68,6 +81,7 @@ def test_the_standby_names_a_database_host_that_does_not_resolve(lab):
     text = "".join(f"com.cloudera.cmf.db.{line}\n" for line in lines)
     write = f"mkdir -p /etc/cloudera-scm-server; printf '{text}' > {PROPERTIES}"
     with changed(lab, CMS, write, f"rm {PROPERTIES}"):
+        assert acted(lab, "restart", "cms")[0] == 0  # the pair's record gets the database
         it_is_good(lab)
         lab.on(peer(active_node(lab)), "sed", "-i", "s/192.0.2.2/old-db.invalid/", PROPERTIES)
         it_is_unfit(lab, "database-unreachable", "old-db.invalid:4506", "192.0.2.2:4506")

@@ -30,6 +30,8 @@ printf '%s\\n' 'Package: cloudera-manager-server' "Version: $1" 'Architecture: a
     'Description: stand-in' >/root/package/DEBIAN/control
 dpkg-deb --build /root/package /root/server.deb
 dpkg -i /root/server.deb
+# A real service has had a version since its start
+[ ! -x /usr/lib/cmha/guard ] || /usr/lib/cmha/guard complete-record || :
 """
 PAGE = "curl -sf -m 2 -o /dev/null http://127.0.0.1:7180/"
 
