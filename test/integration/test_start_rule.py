@@ -153,6 +153,13 @@ def test_options_after_the_name_of_a_database_are_no_part_of_it(host, name):
     assert "s3cret" not in host.cib.read_text()
 
 
+def test_a_password_that_cuts_a_url_short_is_no_name_of_a_database(host):
+    host.write(PROPERTIES, f"{_URL}jdbc:mysql://address=(host=db)(password=s3cret;x)/scm")
+    host.run("note-served", "first")
+    words = record.read_words(read(host, record.SERVED))
+    assert (words["db-servers"], "db-name" in words) == ("db:3306", False)
+
+
 def serve_with_oracle(host, user):
     name_database(host, type="oracle", user=user)
     assert host.run("note-served", "first").returncode == 0
@@ -363,12 +370,19 @@ def test_a_resource_agent_that_names_no_directories_takes_none_out_of_the_record
 @pytest.mark.parametrize(
     "kept", ["", "version=1 cloudera=7.4.4-15850731", "version=1 db-type=postgresql"]
 )
-def test_a_record_is_completed_though_files_have_been_touched_since_the_start(host, kept):
+def test_a_record_is_completed_with_what_the_service_runs_with(host, kept):
     whole = read(host, record.SERVED)
     host.set_cib(cib("started", "stopped", **({"cmha_served": kept} if kept else {})))
-    host.play("systemctl", "printf '%s\\n' ActiveState=active InactiveExitTimestamp=2020-01-06")
     host.run("complete-record")
     assert sorted(read(host, record.SERVED).split()) == sorted(whole.split())
+
+
+def test_no_record_is_completed_with_a_database_that_was_named_since_the_start(host):
+    host.set_cib(cib("started", "stopped", cmha_served="version=1 db-servers=old-db:5432"))
+    host.play("systemctl", "printf '%s\\n' ActiveState=active InactiveExitTimestamp=2020-01-06")
+    host.run("complete-record")
+    served = read(host, record.SERVED)
+    assert (" shared=" in served, "db-name" in served) == (True, False)
 
 
 def test_to_complete_a_record_changes_nothing_that_it_has(host):
@@ -534,6 +548,8 @@ FILES = {
     _URL + "jdbc:mysql://address=(host=a)(port=1),address=(host=::1)/scm": "a:1,[::1]:3306",
     _URL + "jdbc:mysql://(host=a,password=s3cret),(port=2,host=b)/scm": "a:3306,b:2",
     _URL + "jdbc:oracle:thin:@(DESCRIPTION=(ADDRESS=(PORT=1522)(HOST=a)(PROTOCOL=TCP)))": "a:1522",
+    _URL + "jdbc:oracle:thin:@//ora/scm": "ora:1521",
+    _URL + "jdbc:oracle:thin:@ora/scm": "ora:1521",
     _URL + "jdbc:oracle:thin:@alias": None,
     "com.cloudera.cmf.db.setupType=INIT": None,
 }

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from _cmha.cloudera import record_gaps
+from _cmha.util import commands
 from _cmha.util.findings import WARNING, Finding
 from _cmha.util.host_facts import Fitness, Health
 
@@ -49,6 +50,11 @@ def find_gaps(pair: Mapping[str, Any], facts: Mapping[str, Health]) -> Iterator[
                 "standby that differs in that"
             )
             advice = f"salt {host} state.apply cmha completes the record"
+            if _ITEMS[record_gaps.DATABASE] in unprotected:
+                advice += (
+                    "; if db.properties has changed since the server started, restart the server "
+                    f"instead: {commands.on_pair('restart', pair)} confirm=True"
+                )
             yield Finding("record-incomplete", WARNING, text, advice, host)
 
 

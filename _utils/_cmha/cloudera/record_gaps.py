@@ -60,7 +60,7 @@ def _lacks_database(host: HostFiles, served: str) -> bool:
 
 def _of_directories(host: HostFiles, served: str, paths: Collection[str]) -> Gaps:
     """An empty local directory needs no record, and each host may have a copy of the agent's own."""
-    missing = sorted(set(paths) - set(record.list_paths(served)))
+    missing = sorted(set(paths) - set(map(os.path.normpath, record.list_paths(served))))
     if not missing:
         return {}
     disks = host.disks()

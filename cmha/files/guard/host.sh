@@ -77,7 +77,8 @@ split_url() { # sets type, servers and name
         postgresql:*) url=/${url#*:} ;;
     esac
     case $url in
-        *=*\)*) servers=${url%\)*} name=${url##*\)} ;;
+        *=*\)/*) servers=${url%\)/*} name=${url##*\)/} ;;
+        *=*\)*) servers=${url%\)*} name='' ;; # the rest may be the beginning of a password
         /* | :*) servers=localhost${url%%/*} name=${url#"${url%%/*}"} ;;
         *) servers=${url%%/*} name=${url#"$servers"} ;;
     esac
@@ -88,7 +89,7 @@ list_servers() { # of servers, one to a line
     case $type-$servers in
         *\(*) list_described_servers ;;
         oracle-*:*) say "${servers%%[?;&/]*}" | sed -E 's/(:[0-9]+):.*/\1/' | tr , '\n' ;; # a SID may follow
-        oracle-*) [ -n "$url" ] || say "$servers" | tr , '\n' ;; # in a URL, a word alone is an alias
+        oracle-*) [ "$url" = "${url#*/}" ] && [ -n "$url" ] || say "$servers" | tr , '\n' ;; # a word alone is an alias
         *) say "${servers%%[?;&/]*}" | tr , '\n' ;;
     esac
 }

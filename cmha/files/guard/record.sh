@@ -261,7 +261,7 @@ note_served() {
     if [ "$(find_installation)" -gt "$began" ] || is_older_build "$(field cloudera "$own")"; then
         own=$(keep_words cloudera "$own")
     fi
-    if [ "$(stat -L -c %Z "$PROPERTIES" 2>/dev/null || echo 0)" -gt "$began" ]; then
+    if has_database_changed_since "$began"; then
         own=$(keep_words db- "$own")
     fi
     left=$(describe_left_addresses "$(field db-servers "$own")")
@@ -274,9 +274,13 @@ note_served() {
 
 # Adds what this host has and the record lacks. It changes no word, since the service may still be starting.
 complete_record() {
-    local word item added=''
-    find_beginning >/dev/null || return 0
-    for word in $(describe_host); do
+    local began own word item added=''
+    began=$(find_beginning) || return 0
+    own=$(describe_host)
+    if has_database_changed_since "$began"; then
+        own=$(drop_words db- "$own")
+    fi
+    for word in $own; do
         case $word in
             shared=* | local=* | store=* | shared-store=*) item=${word#*=} item="=${item%%,*}," ;;
             *) item=" ${word%%=*}=" ;;
@@ -285,6 +289,10 @@ complete_record() {
     done
     added=$served$added
     write_served "${added# }"
+}
+
+has_database_changed_since() {
+    [ "$(stat -L -c %Z "$PROPERTIES" 2>/dev/null || echo 0)" -gt "$1" ]
 }
 
 is_older_build() { # than the record's, of the same minor release

@@ -90,6 +90,10 @@ def test_stores_and_declared_directories_count(find, hosts, tmp_path):
     assert find("agent", f"{WHOLE['agent']} shared-store=%2fnas%2fa%20b,nas:/x,2,1") == {}
 
 
+def test_a_recorded_path_may_end_with_a_slash(find):
+    assert find("agent", f"{VERSION} {shared(f'{AGENT_STATE}/', MONITOR)}") == {}
+
+
 def test_an_alias_of_oracle_is_nothing_that_a_record_could_have(find, hosts):
     url = "com.cloudera.cmf.orm.hibernate.connection.url=jdbc:oracle:thin:@alias\n"
     hosts["server"].add(PROPERTIES, url)
