@@ -25,9 +25,10 @@ has_failed_enough() { # a start that hangs has taken a quarter of an hour, and g
     fi
 }
 
-may_give_way() { # sets way
+may_give_way() { # sets way. A doubt moves nothing.
+    local is_unsure=false
     read_peers_parting
-    way=$(choose_way)
+    way=$(choose_way && ! $is_unsure) || way=stay
     [ "$way" != stay ] && passes_gate && lift_peers_ban
 }
 
@@ -115,7 +116,9 @@ note_early_end() {
 # At the first page of each process. If the service has failed alike on both hosts before that page, the cause was
 # neither's, as with a database in recovery.
 acquit_if_failed_alike() {
-    if [ -z "$(take_early_ends | uniq -d)" ] && ! has_failed_like_parted_peer; then
+    # shellcheck disable=SC2046 # one word each
+    set -- $(take_early_ends)
+    if [ $# -lt 2 ] || [ "$1" != "$2" ]; then
         return
     fi
     life_deaths=0 life_acquitted=$(now)
@@ -129,20 +132,13 @@ acquit_if_failed_alike() {
 # Prints how the last process has ended early on each host since the service last served, and forgets that.
 take_early_ends() {
     local node end
-    read_attribute cmha-early-end-1 | while read -r node end; do
-        if [ "$end" != none ]; then
+    read_attribute cmha-early-end-1
+    say "$attribute" | while read -r node end; do
+        if [ "${end:-none}" != none ]; then
             echo "$end"
             set_attribute cmha-early-end-1 none --node "$node"
         fi
     done
-}
-
-has_failed_like_parted_peer() { # which may have the agent of an earlier release
-    if [ "$life_has_served" -eq 1 ] || [ "$life_early_end" = none ]; then
-        return 1
-    fi
-    read_peers_parting
-    [ "$peer_early_end" = "$life_early_end" ]
 }
 
 # --- what the rules ask ---
@@ -182,7 +178,7 @@ will_ban_be_lifted() {
     if read_verdict; then
         return 0
     fi
-    seconds=$(failure_timeout_seconds)
+    seconds=$(failure_timeout_seconds) || return
     [ "$seconds" -gt 0 ] && [ "$seconds" -le "$LONGEST_BAN_SECONDS" ]
 }
 
@@ -192,7 +188,8 @@ has_moved_lately() {
     elif is_within "$MOVES_APART_SECONDS" "$life_gave_way"; then
         return 0
     fi
-    is_epoch_within "$MOVES_APART_SECONDS" "$(attribute_of_peer cmha-gave-way | cut -d ' ' -f 2)"
+    read_peers_attribute cmha-gave-way
+    is_epoch_within "$MOVES_APART_SECONDS" "${attribute#* }"
 }
 
 has_just_left_peer() {
@@ -201,11 +198,15 @@ has_just_left_peer() {
 
 is_epoch_within() { # as is_within, of a time by the peer's clock
     local age
-    if ! are_numbers "$2"; then
+    if ! are_numbers "$2" || ! read_epoch; then
         return 1
     fi
-    age=$(($(date +%s) - $2))
+    age=$((epoch - $2))
     [ "${age#-}" -lt "$1" ]
+}
+
+read_epoch() {
+    glance 5 has_output date +%s && epoch=$output
 }
 
 passes_gate() {
@@ -229,6 +230,7 @@ passes_gate() {
         fi
         sleep 1
     done
+    ! $is_unsure
 }
 
 # --- what the two hosts tell each other, by private node attributes ---
@@ -236,7 +238,7 @@ passes_gate() {
 note_giving_way() {
     life_gave_way=$(now)
     write_life
-    set_attribute cmha-gave-way "$(date +%s)"
+    ! read_epoch || set_attribute cmha-gave-way "$epoch"
     tell_parting "$way"
 }
 
@@ -245,49 +247,60 @@ tell_parting() {
     if [ "$peer_way" = back ]; then
         longest=$STEADY_SECONDS # a host that has failed one trial has to pass a whole one
     fi
-    set_attribute cmha-parting-1 "$1:$longest:$life_early_end:$(last_start_seconds):$(date +%s)"
+    read_epoch || epoch=0 # the peer still learns the way back
+    set_attribute cmha-parting-1 "$1:$longest:$life_early_end:$(last_start_seconds):$epoch"
 }
 
 # Sets peer, its name, and how a failure has taken the service from there since its last start: peer_way (away,
-# back; or none), what were its life_longest, life_early_end and last_start_seconds, and when that was.
+# back; or none), what were its life_longest and last_start_seconds, and when that was.
 read_peers_parting() {
+    read_peers_attribute cmha-parting-1
     # shellcheck disable=SC2046 # one word each
-    set -- $(attribute_of_peer cmha-parting-1 | tr : ' ')
+    set -- $(split_at : "$attribute")
     if [ $# -ne 6 ] || ! are_numbers "$3" "$5"; then
         set -- '' none 0 none 0 0
     fi
     # shellcheck disable=SC2034 # only the server's agent waits for a start
-    peer=$1 peer_way=$2 peer_longest=$3 peer_early_end=$4 peer_start_seconds=$5 peer_parted=$6
+    peer=$1 peer_way=$2 peer_longest=$3 peer_start_seconds=$5 peer_parted=$6
 }
 
 set_attribute() { # the name, the value, and further options
     local name="$1" value="$2"
     shift 2
-    timeout 5 attrd_updater --private --name "$name" --update "$value" "$@" >/dev/null 2>&1
+    glance 5 has_succeeded attrd_updater --private --name "$name" --update "$value" "$@"
 }
 
-attribute_of_peer() {
-    read_attribute "$1" | awk -v node="$NODE" '$1 != node'
+read_peers_attribute() { # as read_attribute
+    read_attribute "$1"
+    attribute=$(say "$attribute" | while read -r node value; do [ "$node" = "$NODE" ] || echo "$node $value"; done)
 }
 
-# Prints each node's name and its value. In spite of --all, Pacemaker 2.1.5 answers only for a node that the
-# environment names.
-read_attribute() (
-    unset OCF_RESKEY_CRM_meta_on_node
-    timeout 5 attrd_updater --query --all --name "$1" 2>/dev/null |
-        sed -n 's/.* host="\(.*\)" value="\([a-z0-9:]*\)"$/\1 \2/p'
-)
+# Sets attribute to a line for each node, with its name and its value. In spite of --all, Pacemaker 2.1.5 answers
+# only for a node that the environment names.
+read_attribute() {
+    attribute=$(
+        unset OCF_RESKEY_CRM_meta_on_node
+        glance 5 is_pacemakers_answer attrd_updater --query --all --name "$1" && for_each_line "$output" print_value
+    ) || is_unsure=true
+}
+
+print_value() { # of a line of attrd_updater
+    local node="${1##* host=\"}" value="${1##*\" value=\"}"
+    value=${value%\"}
+    case $value in *[!a-z0-9:]*) ;; *) echo "${node%%\"*} $value" ;; esac
+}
 
 # --- what Pacemaker says, and is told ---
 
 # Only where a failure has taken the service from the peer. Fails if the peer still can't have the service.
 lift_peers_ban() {
-    local limit=$(($(now) + CLEANUP_SECONDS))
+    local limit
     if [ "$peer_way" = none ]; then
         return 0
     elif ! has_standby "and not(.//nvpair[starts-with(@name,'fail-count-$RESOURCE')])"; then
-        timeout "$CLEANUP_SECONDS" crm_resource --cleanup --resource "$RESOURCE" --node "$peer" >/dev/null 2>&1
+        glance "$CLEANUP_SECONDS" has_succeeded crm_resource --cleanup --resource "$RESOURCE" --node "$peer"
     fi
+    limit=$(($(now) + CLEANUP_SECONDS))
     until has_unbanned_standby; do
         if [ "$(now)" -ge "$limit" ] || is_over; then
             return 1
@@ -306,11 +319,11 @@ has_unbanned_standby() {
 
 # $1 is a further condition. A line break in the query wouldn't survive its way to the CIB manager.
 has_standby() {
-    ! is_missing_in_cib "//node_state[@uname!='$NODE' and @join='member' ${1:-} \
+    is_in_cib "//node_state[@uname!='$NODE' and @join='member' ${1:-} \
         and not(@uname=//rsc_location[@score='-INFINITY'] \
             [@rsc='$RESOURCE' or @rsc=//group[primitive/@id='$RESOURCE']/@id]/@node) \
         and not(@id=//*[@uname][.//nvpair[(@name='standby' or @name='maintenance') \
-            and (@value='on' or @value='true')]]/@id)]"
+            and (@value='on' or @value='true')]]/@id)]" node_state
 }
 
 is_moved_by_person() {
@@ -327,35 +340,27 @@ should_heal() { # a healer that has stopped opens no gate
 }
 
 is_in_cib() { # $2 is a text of what the query $1 finds
-    timeout 10 cibadmin --query --xpath "$1" 2>/dev/null | grep -q "$2"
+    glance 10 is_cibs_answer cibadmin --query --xpath "$1" && has_succeeded || return
+    case $output in *"$2"*) ;; *) return 1 ;; esac
 }
 
-is_missing_in_cib() {
-    timeout 10 cibadmin --query --xpath "$1" >/dev/null 2>&1
-    case $? in
-        6 | 105) ;; # before Pacemaker 2 and since
-        *) return 1 ;;
-    esac
+is_cibs_answer() {
+    has_output || is_unknown_to_pacemaker
 }
 
 # Of 600, 10min or PT10M; 0 for never, and for days.
 failure_timeout_seconds() {
-    read_failure_timeout | awk '
-        { time = tolower($0); gsub(/^ *pt| /, "", time) }
-        END {
-            while (match(time, /^[0-9]+[a-z]*/)) {
-                part = substr(time, 1, RLENGTH)
-                time = substr(time, RLENGTH + 1)
-                seconds += part * (part ~ /ms/ ? 0.001 : part ~ /m/ ? 60 : part ~ /h/ ? 3600 : 1)
-            }
-            printf "%d\n", seconds
-        }'
-}
-
-read_failure_timeout() {
-    timeout 10 crm_resource --resource "$RESOURCE" --meta --get-parameter failure-timeout 2>/dev/null
-    case $? in
-        0 | 6 | 105) ;;
-        *) echo "${OCF_RESKEY_CRM_meta_failure_timeout:-}" ;; # for a monitor, that is as old as the last start
-    esac
+    if ! glance 10 is_pacemakers_answer crm_resource --resource "$RESOURCE" --meta --get-parameter failure-timeout; then
+        output=${OCF_RESKEY_CRM_meta_failure_timeout:-} # for a monitor, that is as old as the last start
+    fi
+    glance 5 has_output awk 'BEGIN {
+        time = tolower(ARGV[1])
+        gsub(/^ *pt| /, "", time)
+        while (match(time, /^[0-9]+[a-z]*/)) {
+            part = substr(time, 1, RLENGTH)
+            time = substr(time, RLENGTH + 1)
+            seconds += part * (part ~ /ms/ ? 0.001 : part ~ /m/ ? 60 : part ~ /h/ ? 3600 : 1)
+        }
+        printf "%d\n", seconds
+    }' "${output##*"$NEWLINE"}" && echo "$output"
 }

@@ -1,4 +1,4 @@
-# --- the life of the service's process. Each agent brings LIFE, OLD_DEATHS, main_processes and is_excused. ---
+# --- the life of the service's process. Each agent brings LIFE, main_processes and is_excused. ---
 #
 # One restart in place. A second failure, before the service has served for STEADY_SECONDS, may move it: see
 # ocf-give-way.sh.
@@ -55,15 +55,6 @@ read_life() {
         life_events=$*
     else
         forget_life
-        read_old_deaths
-    fi
-}
-
-read_old_deaths() { # of an earlier release's agent
-    local form='' deaths='' died=''
-    { read -r form deaths died _ <"$OLD_DEATHS"; } 2>/dev/null
-    if [ "$form" = 1 ] && are_numbers "$deaths" "$died" && is_within "$STEADY_SECONDS" "$died"; then
-        life_deaths=$deaths life_died=$died
     fi
 }
 
@@ -78,9 +69,19 @@ write_life() {
 write_note() {
     local path="$1"
     shift
-    [ -d "${path%/*}" ] || mkdir -p "${path%/*}"
-    { echo "$*" >"$path.$$" && mv -f "$path.$$" "$path"; } || rm -f "$path.$$" "$path" || :
+    [ -d "${path%/*}" ] || timeout 5 mkdir -p "${path%/*}"
+    { echo "$*" >"$path.$$" && timeout 5 mv -f "$path.$$" "$path"; } || remove_notes "$path.$$" "$path"
 } 2>/dev/null
+
+remove_notes() {
+    timeout 5 rm -f "$@" 2>/dev/null || :
+}
+
+split_at() { # prints the parts of $2 between the characters $1
+    local IFS="$1"
+    # shellcheck disable=SC2086 # one word each
+    printf '%s\n' $2
+}
 
 are_numbers() {
     local word
@@ -192,8 +193,8 @@ note_beginning() {
 
 # Of the youngest of the processes $1, by the kernel; or else now. A clock tick is a hundredth of a second.
 beginning_of() {
-    local IFS=, each ticks latest=0
-    for each in $1; do
+    local each ticks latest=0
+    for each in $(split_at , "$1"); do
         ticks=$(began "${each#*=}")
         [ "${ticks:-0}" -le "$latest" ] || latest=$ticks
     done
@@ -259,10 +260,15 @@ note_event() {
 state_after_restart() {
     local state
     state=$(service_state)
-    if [ "$state" != running ] && [ "$state" != failing ] && [ -e "$GUARD_DROP_IN" ]; then
-        wait_for_job
-        state=$(service_state)
-    fi
+    case $state in
+        running | failing | unknown) ;;
+        *)
+            if [ -e "$GUARD_DROP_IN" ]; then
+                wait_for_job
+                state=$(service_state)
+            fi
+            ;;
+    esac
     echo "$state"
 }
 
@@ -275,38 +281,43 @@ wait_for_job() {
 }
 
 has_job() {
-    case $(systemctl show --property=Job "$SERVICE") in Job=[1-9]*) ;; *) return 1 ;; esac
+    glance 5 has_properties systemctl show --property=Job --property=Id "$SERVICE"
+    pick_property Job
+    case $property in [1-9]*) ;; *) return 1 ;; esac
 }
 
 # Sets main_pid and restarts of the unit $1; each is empty where systemd doesn't say it. Before 235 it has no
-# NRestarts, and RHEL 7's then exits with 1.
+# NRestarts.
 read_unit() {
-    local line
     main_pid='' restarts=''
-    for line in $(! has_systemd || systemctl show --property=ExecMainPID --property=NRestarts "$1"); do
-        case $line in
-            ExecMainPID=[1-9]*) main_pid=${line#*=} ;;
-            NRestarts=*) restarts=${line#*=} ;;
-        esac
-    done
+    has_systemd || return 0
+    glance 5 has_properties systemctl show --property=ExecMainPID --property=NRestarts "$1" || return
+    pick_property ExecMainPID
+    case $property in [1-9]*) main_pid=$property ;; esac
+    pick_property NRestarts
+    restarts=$property
+}
+
+show_unit() { # all properties of the unit $1, for pick_property
+    glance 5 has_properties systemctl show --all -- "$1"
 }
 
 # Whether somebody has stopped or restarted the service, whose processes are now $1. Only systemd restarts one by
-# itself, and a person's restart sets NRestarts to 0.
+# itself, and a person's restart sets NRestarts to 0. Of a service that runs, a doubt is no death.
 was_ended_by_person() {
-    local each
+    local each is_unsure=false
     if [ "$1" = none ]; then
         has_systemd && has_stop_in_journal "$SERVICE" && ! has_other_unit_died
         return
     elif ! has_systemd; then
         return 0
     fi
-    for each in $(echo "$1" | tr , ' '); do
+    for each in $(split_at , "$1"); do
         case ,$life_process, in *",$each,"*) continue ;; esac
-        read_unit "${each%=*}"
+        read_unit "${each%=*}" || continue
         case $restarts in
             0) ;;
-            '') has_stop_in_journal "${each%=*}" || return ;;
+            '') has_stop_in_journal "${each%=*}" || $is_unsure || return ;;
             *) return 1 ;;
         esac
     done
@@ -315,10 +326,12 @@ was_ended_by_person() {
 # By BindsTo=, systemd stops the agent when its supervisor dies, and logs that as it logs a person's stop.
 has_other_unit_died() {
     local each unit
-    for each in $(echo "$life_process" | tr , ' '); do
+    for each in $(split_at , "$life_process"); do
         unit=${each%=*}
         case $unit in "$SERVICE" | unknown) continue ;; esac
-        if [ "$(unit_values "$unit" MainPID)" != "${each#*=}" ] && ! has_stop_in_journal "$unit"; then
+        show_unit "$unit" || continue
+        pick_property MainPID
+        if [ "$property" != "${each#*=}" ] && ! has_stop_in_journal "$unit"; then
             return 0
         fi
     done
@@ -328,7 +341,8 @@ has_other_unit_died() {
 # Since the process began. systemd 219 may log a stop for its own restart too.
 has_stop_in_journal() {
     local seconds=$(($(now) - life_began - 1))
-    case $(timeout 5 journalctl --quiet --output=cat --since="-${seconds}s" _PID=1 "UNIT=$1.service" 2>/dev/null) in
+    glance 5 has_succeeded journalctl --quiet --output=cat --since="-${seconds}s" _PID=1 "UNIT=$1.service"
+    case $output in
         *'cheduling restart'* | *'cheduled restart'*) return 1 ;;
         *'Stopping '*) ;;
         *) return 1 ;;
@@ -344,8 +358,7 @@ read_healing() {
     standby=unknown lacked=0
     read_verdict || return
     [ "$verdict" != lacking ] || lacked=$(now)
-    [ -e "$STANDBY" ] || { standby=fit && return 0; } # the healer of an earlier release checks nothing
-    read -r form standby lacked <"$STANDBY" && [ "$form" = 1 ] && are_numbers "$lacked"
+    { read -r form standby lacked <"$STANDBY"; } 2>/dev/null && [ "$form" = 1 ] && are_numbers "$lacked"
 }
 
 is_lacking() {

@@ -8,11 +8,14 @@ RESTARTER=/var/run/cmha-restart
 
 restart_in_place() {
     local code
-    echo "$$ $(began $$)" >"$RESTARTER" || return "$OCF_ERR_GENERIC"
+    if ! echo "$$ $(began $$)" 2>/dev/null >"$RESTARTER"; then # the monitor would take the restart for a failure
+        because "can't write $RESTARTER"
+        return "$OCF_ERR_GENERIC"
+    fi
     stop_service && start_service
     code=$?
     write_note "$HOLD_ENDED" "$(now)"
-    rm -f "$RESTARTER"
+    remove_notes "$RESTARTER"
     return "$code"
 }
 
@@ -24,6 +27,6 @@ is_restarting() { # sets restarter
 end_restart() { # its start would follow Pacemaker's stop
     if is_restarting; then
         kill -s KILL "$restarter"
-        rm -f "$RESTARTER"
+        remove_notes "$RESTARTER"
     fi
 }

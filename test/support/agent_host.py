@@ -276,8 +276,7 @@ class AgentHost(PlayedHost):
         return PLAY.format(play=self._directory, mark=self._mark, role=self._directory / "bin/role")
 
     def _write_commands(self):
-        self._write_program("bin/cibadmin", "#!/bin/sh\n")  # the other host could take over
-        self._write_crm_resource()
+        self._write_other_tools()
         self._write_program("bin/role", ROLE.format(python=sys.executable))
         self._write_program("bin/service", SERVICE.format(play=self._play()))
         self._write_program("bin/systemctl", SYSTEMCTL.format(play=self._play()))

@@ -35,7 +35,7 @@ timeout() {
     shift
     case $1 in
         stat) [ -f "${4:-}" ] && "$@" ;; # only of a log: no directory hangs
-        systemd-run) return 1 ;; # no mount succeeds
+        systemd-run) [ "$4" = true ] ;; # no mount succeeds
         rpm) played rpm "$4" ;;
         *) "$@" ;;
     esac

@@ -29,7 +29,11 @@ class PlayedHost:
             assert count == 1, name
         self.script.write_text(text)
 
-    def _write_crm_resource(self):
+    def _write_other_tools(self):
+        self._write_program("bin/journalctl", "#!/bin/sh\n")
+        self._write_program("bin/attrd_updater", "#!/bin/sh\n")
+        # the other host could take over
+        self._write_program("bin/cibadmin", "#!/bin/sh\necho '<node_state/>'\n")
         self._write_program("bin/crm_resource", "#!/bin/sh\necho 10min\n")  # the failure-timeout
 
     def environment(self):

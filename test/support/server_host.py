@@ -114,6 +114,7 @@ case $1 in
     show)
         case $2 in
             *LoadState)
+                [ ! -e missing ] || exec echo LoadState=not-found
                 [ ! -e masked ] && echo LoadState=loaded || echo LoadState=masked
                 [ -e masked ] || [ -e native ] && echo SourcePath= || echo SourcePath=/etc/init.d/x
                 ;;
@@ -141,7 +142,6 @@ case $1 in
                 ;;
         esac ;;
     reset-failed) echo inactive > unit ;;
-    cat) [ ! -e missing ] ;;
     *) exit 1 ;;
 esac
 """
@@ -166,7 +166,7 @@ class ServerHost(PlayedHost):
         self.script = directory / "ocf-server"
         self._write_program("ocf-server", text)
         play = PLAY.format(play=directory, main=main)
-        self._write_crm_resource()
+        self._write_other_tools()
         self._write_program("bin/service", SERVICE.format(play=play))
         self._write_program("bin/systemctl", SYSTEMCTL.format(play=play))
         self._write_program("etc/init.d/cloudera-scm-server", SCRIPT.format(play=play))

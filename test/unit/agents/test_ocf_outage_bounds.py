@@ -235,20 +235,6 @@ def test_a_planned_restart_begins_the_count_anew(pair_of):
     assert pair.failures == []
 
 
-@pytest.mark.parametrize(
-    ("role", "note"),
-    [("server", "cmha-server/cloudera-scm-server.deaths"), ("agent", "cmha-agent.deaths")],
-)
-def test_a_death_in_the_note_of_an_earlier_release_counts(pair_of, role, note):
-    pair = pair_of(Habits(2, dies_after=100), role=role)
-    pair.first.by_hand("active")
-    path = pair.first.folder / "var/run" / note
-    path.parent.mkdir(exist_ok=True)
-    path.write_text(f"1 1 {(pair.folder / 'uptime').read_text().strip()} 10000 none\n")
-    pair.active = pair.first
-    assert 100 <= moved(pair, 300) <= 100 + INTERVAL
-
-
 @pytest.mark.parametrize("role", ["server", "agent"])
 def test_trace_ra_writes_each_command_to_a_file_and_changes_no_answer(pair_of, role):
     host = pair_of(Habits(2), role=role).first

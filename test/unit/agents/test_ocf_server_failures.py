@@ -172,10 +172,9 @@ def test_pacemakers_own_restarts_are_no_deaths(host):
 
 
 @pytest.mark.parametrize("note", ["", "nonsense", "1 x y z", "1 5", "2 9 9 9 9"])
-def test_a_note_of_deaths_that_is_none(host, tmp_path, note):
+def test_a_note_of_deaths_that_is_none(host, note):
     host.run("start")
     host.notes(note)
-    (tmp_path / "var/run/cmha-server/cloudera-scm-server.deaths").write_text(note)
     done = monitor(host)
     assert (done.returncode, done.stderr) == (SUCCESS, "")
 
