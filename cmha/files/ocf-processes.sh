@@ -22,8 +22,12 @@ without_strangers() {
         [ ! -e "/proc/$pid/root" ] || [ "/proc/$pid/root" -ef / ] || continue # a container's
         if is_in_own_unit "$pid"; then
             echo "$pid"
-        elif read_status "$pid" Uid; then
-            find_service_user "$status_value" || return
+            continue
+        fi
+        # shellcheck disable=SC2016 # awk's fields
+        search_file "/proc/$pid/status" '$1 == "Uid:" { found = $2 }' || [ ! -e "/proc/$pid" ] || return
+        if [ -e "/proc/$pid" ] && [ -n "$found" ]; then
+            find_service_user "$found" || return
             ! $is_service_user || echo "$pid"
         fi
     done
@@ -90,7 +94,9 @@ is_in_own_unit() { # the process $1. A user's own systemd may have units of any 
     return 1
 } 2>/dev/null
 
-read_status() { # sets status_value to the first word of the field $2 of the process $1; fails if that is gone
+# Sets status_value to the first word of the field $2 of the process $1; fails if that is gone. Of another process,
+# only for fields up to its state: bash reads the file anew for each line, and a change of the state shifts the rest.
+read_status() {
     local name
     while read -r name status_value _; do
         [ "$name" != "$2:" ] || return 0

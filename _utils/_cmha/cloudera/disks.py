@@ -84,6 +84,6 @@ class Disks:
 
 
 def _is_disk(entry: mounts.Entry) -> bool:
-    """As ``missing_mount`` of ocf-common.sh. ZFS names a pool of disks, and no device."""
+    """As ``find_missing_mount`` of ocf-mounts.sh. ZFS names a pool of disks, and no device."""
     is_on_device = entry.kind == "zfs" or _DEVICE.match(entry.device) is not None
     return is_on_device and not entry.is_shareable and entry.point not in OF_THE_SYSTEM

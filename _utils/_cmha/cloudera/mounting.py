@@ -2,7 +2,7 @@
 Mounts what fstab names for a directory in use, unless that is a disk's own file system.
 Nothing here unmounts.
 
-The resource agents do the same before a start, see ``mount_missing`` in cmha/files/ocf-common.sh. Each mount
+The resource agents do the same before a start, see ``mount_missing`` in cmha/files/ocf-mounts.sh. Each mount
 point has a lock, which its ``mount`` inherits: one that no signal ends gets no second one beside it.
 """
 
@@ -23,7 +23,7 @@ from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import mounts, programs
 from _cmha.util.deadline import call_within
 
-# As in cmha/files/ocf-common.sh
+# As in cmha/files/ocf-mounts.sh
 SECONDS = 15
 _LOCK = "/var/run/cmha-mount"
 _SYSTEMD = "/run/systemd/system"

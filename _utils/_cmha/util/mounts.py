@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
-# What two hosts may mount at once, as in cmha/files/ocf-common.sh. FUSE also has drivers for disks.
+# What two hosts may mount at once, as in cmha/files/ocf-mounts.sh. FUSE also has drivers for disks.
 _SHAREABLE_KIND = re.compile(
     r"(fuse\.)?(nfs4?|efs|cifs|smb3|ceph|gfs2|ocfs2|gpfs|lustre|glusterfs|beegfs|sshfs|virtiofs)"
 )

@@ -5,6 +5,7 @@ import pwd
 import shutil
 import signal
 import subprocess
+import sys
 
 import pytest
 from agent_host import AgentHost
@@ -184,3 +185,16 @@ def test_the_note_of_the_roles_is_written_through_no_link(tmp_path):
     note.symlink_to(other)
     roles.write_note(str(note), {"HOSTMONITOR": 1})
     assert (other.read_text(), roles.read_note(str(note))) == ("kept", {"HOSTMONITOR": 1})
+
+
+def test_bash_misses_no_process_whose_state_changes_while_it_is_read(formula):
+    """bash seeks after each line, and the kernel then writes the file anew."""
+    parts = [(formula / f"cmha/files/ocf-{each}.sh").read_text() for each in ("look", "processes")]
+    clock = "NEWLINE='\n' END=999 RESERVE=5; read_clock() { clock=0; }; is_over() { false; }"
+    looks = 'for _ in $(seq 400); do without_strangers "$1"; done'
+    with subprocess.Popen([sys.executable, "-c", "import time\nwhile 1: time.sleep(2e-4)"]) as busy:
+        script = "\n".join([clock, *parts, looks])
+        command = ["bash", "--posix", "-c", script, "bash", str(busy.pid)]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        busy.kill()
+    assert done.stdout.split() == [str(busy.pid)] * 400
