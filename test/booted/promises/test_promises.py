@@ -20,10 +20,10 @@ from day_two import SERVER, acted, active_node, peer, status
 from guide import wait_for
 from labs import HOSTS, own, own_name
 from mgmt_hosts import AGENT_PROCESS, ROLE, processes
-from starts_by_hand import is_refused, service_of, show, wait_for_reason
+from starts_by_hand import GUARD, is_refused, service_of, show, wait_for_reason
 from stops_by_hand import wait_for_monitor
 
-README, GUARD = "README.md", "docs/start-guard.md"
+README, RULES = "README.md", "docs/start-guard.md"
 PAIRS = healing.PAIRS
 PAIR_OF = {host: pair for pair, hosts in PAIRS.items() for host in hosts}
 # Of each pair, a directory that the service can't do without
@@ -144,7 +144,7 @@ def site(lab):
 
 
 def test_the_manual_makes_each_of_these_promises():
-    pages = {page: " ".join((FORMULA / page).read_text().split()) for page in (README, GUARD)}
+    pages = {page: " ".join((FORMULA / page).read_text().split()) for page in (README, RULES)}
     assert [words for page, words in QUOTES if words not in pages[page]] == []
 
 
@@ -220,7 +220,7 @@ def test_a_service_leaves_a_host_that_has_lost_its_database_or_its_store(site):
 
 
 @promise(README, "on both hosts until you start it, also after a crash")
-@promise(GUARD, "until a person ends it")
+@promise(RULES, "until a person ends it")
 def test_a_stop_by_hand_outlasts_a_crash_of_its_host(site):
     site.run(site.active, "systemctl stop $service")
     site.order("crash", site.active)
@@ -240,7 +240,7 @@ def test_a_stop_by_hand_outlasts_a_crash_of_its_host(site):
     assert site.lab.faults() == []
 
 
-@promise(GUARD, "After `pause stop=True`, only `resume` starts the service")
+@promise(RULES, "After `pause stop=True`, only `resume` starts the service")
 def test_the_stop_of_a_pause_outlasts_a_crash_of_the_holder(site):
     planned_work.pause(site.lab)
     site.order("crash", site.active)
@@ -285,7 +285,7 @@ def test_a_standby_with_a_missing_mount_does_not_take_over(site):
     site.correct_standbys("cp /root/fstab /etc")
 
 
-@promise(GUARD, "a directory that isn't mounted, or that is another file system's")
+@promise(RULES, "a directory that isn't mounted, or that is another file system's")
 def test_a_standby_with_an_old_export_does_not_take_over(site):
     to_old_export = 'sed -i "\\, $directory ,s,/exports/,/old-exports/," /etc/fstab'
     site.run(site.standbys, f"umount $directory; {to_old_export}; mount $directory")
@@ -293,7 +293,7 @@ def test_a_standby_with_an_old_export_does_not_take_over(site):
     site.run(site.standbys, 'test -z "$(ls -A $directory)"')
 
 
-@promise(GUARD, "which of those directories have data on a local disk | a start on the other host")
+@promise(RULES, "which of those directories have data on a local disk | a start on the other host")
 def test_a_service_with_local_data_waits_for_its_host(site):
     planned_work.pause(site.lab)
     site.run(HOSTS, UNMOUNT)
@@ -308,15 +308,15 @@ def test_a_service_with_local_data_waits_for_its_host(site):
     site.assert_served_by(site.active)
 
 
-@promise(GUARD, "Highstate adds what the record of a running service lacks")
+@promise(RULES, "Highstate adds what the record of a running service lacks")
 def test_a_highstate_completes_a_record_that_status_finds_incomplete(site):
-    """Such a record is what the release 202701-4 has left of the Management Service."""
+    """As after a sync from 202701-4, whose guard completes no record, and renews none with what it lacks."""
     runs = site.list_runs(site.active)
-    site.lab.salt(site.active, "beacons.disable_beacon", "cmha_watch")
     record = "crm_attribute --type crm_config --set-name cmha-record --name cmha-served"
-    # Without this, a monitor would renew the record within ten minutes
-    interval = "sed -i 's/^RECORD_SECONDS=.*/RECORD_SECONDS=99999999/' /usr/lib/ocf/resource.d/cm/*"
-    site.run(site.active, f"{interval}; {record} --update 'version=1 cloudera=7.4.4'")
+    site.run(
+        site.active, f"sed -i -E '/^ +(complete-record|renew-record|note-served)[)]/d' {GUARD}"
+    )
+    site.run(site.active, f"{record} --update 'version=1 cloudera=7.4.4'")
     assert site.list_codes() == [{"record-incomplete"}] * 2
     site.lab.state(site.active, "cmha")
     assert (site.lab.faults(), site.list_runs(site.active)) == ([], runs)
@@ -344,7 +344,7 @@ def test_a_playbook_restarts_the_service_on_both_hosts(site):
     assert refused == site.standbys
 
 
-@promise(GUARD, "a host that can't tell doesn't")
+@promise(RULES, "a host that can't tell doesn't")
 def test_a_crashed_host_starts_nothing_at_boot_for_a_person_or_for_a_package(site):
     site.run(site.active, "systemctl enable $service")
     site.order("crash", site.active)
