@@ -340,6 +340,7 @@ def test_a_playbook_restarts_the_service_on_both_hosts(site):
     site.assert_served_by(site.active)
     site.assert_nothing_has_started(site.standbys)
     assert (processes(site.lab, site.active[1], ROLE), site.lab.faults()) == (roles, [])
+    assert [status(site.lab, pair)[1].get("warnings") for pair in PAIRS] == [None, None]
     refused = [healing.last_entry(site.lab, pair, "refusal")["node"] for pair in PAIRS]
     assert refused == site.standbys
 

@@ -99,10 +99,11 @@ def list_differences(
 def find_gaps(role: str, cib: str, declared: Collection[str]) -> record_gaps.Gaps | None:
     """In the pair's record, if the service runs on this host. ``None`` where the look has failed."""
     served = record.read(cib, record.SERVED)
+    cache = __opts__["cachedir"]  # another thread has no dunders
     gaps = try_within(
         cmha_bounded.stretched(_LOOK_SECONDS),
         "the pair's record",
-        lambda: record_gaps.find(_HOST, role, served, declared, __opts__["cachedir"]),
+        lambda: record_gaps.find(_HOST, role, served, declared, cache),
     )
     if record_gaps.lacks_version(served) and _has_packages(role):
         return {record_gaps.PACKAGES: record_gaps.PACKAGES, **(gaps or {})}
