@@ -38,7 +38,7 @@ def link_to(target):
 
 def warned_hosts(world, *changes, severity="warning"):
     world.status("server", changes)
-    facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
+    facts = world.fitness_of_new_pair()
     found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
     of_disks = [each for each in found if each.code == "disk-in-fstab"]
     assert all(each.severity == severity for each in of_disks)

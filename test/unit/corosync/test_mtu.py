@@ -71,5 +71,5 @@ def test_an_address_that_is_not_this_hosts():
 )
 def test_what_is_said_of_a_path(largest, said):
     end = {"link": 0, "key": "netmtu", "size": 1500, "largest": largest, "mtu": 1500}
-    lines = [each.line for each in find_lost_packets({"cms1": {"packets": [end]}, "older": {}})]
+    lines = [each.line for each in find_lost_packets({"cms1": {"packets": [end]}})]
     assert [said in line for line in lines] == ([True] if said else [])
